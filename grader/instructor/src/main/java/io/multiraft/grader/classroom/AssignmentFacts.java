@@ -54,41 +54,25 @@ public record AssignmentFacts(
                 /* imports= */ null);
     }
 
-    /** These facts with another roster. */
-    public AssignmentFacts with(Roster other, boolean isOwn) {
-        return new AssignmentFacts(
-                options, other, isOwn, attempts, assignments, strays, hiddenTests, checksUploads, choosesBest, imports);
+    /** The revisions of all attempts. */
+    public List<Revision> revisions() {
+        return attempts.stream()
+                .flatMap(attempt -> attempt.revisions().stream())
+                .distinct()
+                .toList();
     }
 
-    /** Whether {@code other} differs at most in the time of the newest download. */
-    public boolean isSameApartFromTime(AssignmentFacts other) {
-        Imports atSameTime = imports == null || other.imports == null
-                ? imports
-                : new Imports(other.imports.lastMillis(), imports.commits(), imports.confirmedTimes());
-        return other.equals(new AssignmentFacts(
-                options,
-                roster,
-                ownsRoster,
-                attempts,
-                assignments,
-                strays,
-                hiddenTests,
-                checksUploads,
-                choosesBest,
-                atSameTime));
+    /** These facts with another roster. */
+    public AssignmentFacts with(Roster other, boolean isOwn) {
+        return with(other, isOwn, attempts);
     }
 
     AssignmentFacts with(List<Attempt> others) {
+        return with(roster, ownsRoster, others);
+    }
+
+    private AssignmentFacts with(Roster other, boolean isOwn, List<Attempt> all) {
         return new AssignmentFacts(
-                options,
-                roster,
-                ownsRoster,
-                others,
-                assignments,
-                strays,
-                hiddenTests,
-                checksUploads,
-                choosesBest,
-                imports);
+                options, other, isOwn, all, assignments, strays, hiddenTests, checksUploads, choosesBest, imports);
     }
 }

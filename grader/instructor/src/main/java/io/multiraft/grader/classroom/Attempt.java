@@ -3,9 +3,11 @@ package io.multiraft.grader.classroom;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
+import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.download.Uncertainty;
@@ -16,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What was handed in at one time. If it has neither a rejection nor code, only its name or its time is known.
@@ -30,9 +33,29 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
         return revisions.isEmpty() ? null : revisions.get(0).code();
     }
 
-    /** The revision that the tests are run on. A regrade overrules a rejection. */
+    /** The name of its upload in the download. */
+    public String file() {
+        return arrival.file();
+    }
+
+    /** When it was handed in, as in {@link UploadDetails#time}; null if this is unknown. */
+    public String time() {
+        return arrival.time();
+    }
+
+    /** What the platform says in the name of its newest upload. */
+    public Label label() {
+        return Label.inPath(Iterables.getLast(origin.files().keySet()));
+    }
+
+    /** The revisions that the tests are run on. A regrade overrules a rejection. */
+    public List<Revision> tested() {
+        return revisions.stream().skip(rejection == null ? 0 : 1).toList();
+    }
+
+    /** The last of the {@link #tested} revisions, whose result counts. */
     public Optional<Revision> graded() {
-        return revisions.size() > (rejection == null ? 0 : 1) ? Optional.of(revisions.getLast()) : Optional.empty();
+        return tested().stream().reduce((first, last) -> last);
     }
 
     /** Whether it may have code that the grader cannot read. */
@@ -43,7 +66,10 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
 
     /** Whether its name leaves {@code what} unclear. */
     public boolean has(Uncertainty what) {
-        return (origin.uncertainties() == null ? Uncertainty.inStored(arrival) : origin.uncertainties()).contains(what);
+        return origin.uncertainties() == null
+                ? arrival.translatableRemarks().stream()
+                        .anyMatch(remark -> remark.key().equals(what.remarkKey()))
+                : origin.uncertainties().contains(what);
     }
 
     /** An attempt of the same owners, of which only the time is known. {@code commit} is null outside of Git. */
@@ -58,17 +84,20 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
         return revisions.isEmpty() && (rejection == null || !rejection.isVerdict());
     }
 
+    /** Whether both are in the same download. */
+    boolean sharesDownloadWith(Attempt other) {
+        return origin.download().equals(other.origin.download());
+    }
+
     boolean sharesOwnerWith(Attempt other) {
         return !Collections.disjoint(origin.owners(), other.origin.owners());
     }
 
     /** Whether both are the same upload, seen twice. */
     public boolean isSameAs(Attempt other) {
-        if (!Objects.equals(code(), other.code()) || !AssignedFile.isSamePath(arrival.file(), other.arrival.file())) {
-            return false;
-        } else if (arrival.time() != null
-                && other.arrival.time() != null
-                && !arrival.time().equals(other.arrival.time())) {
+        if (!Objects.equals(code(), other.code())
+                || !AssignedFile.isSamePath(file(), other.file())
+                || AttemptOrder.differ(time(), other.time())) {
             return false;
         } else if (sharesOwnerWith(other)) {
             return true;
@@ -76,7 +105,7 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
             return false;
         }
         return (origin.ownership() == Ownership.NAME) != (other.origin.ownership() == Ownership.NAME)
-                || (origin.ownership() != Ownership.NAME && arrival.file().equals(other.arrival.file()));
+                || (origin.ownership() != Ownership.NAME && file().equals(other.file()));
     }
 
     /** Two students can mail equal files, so a decision about one of them says nothing about the other. */
@@ -84,7 +113,7 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
         return origin.ownership() == Ownership.INSTRUCTOR
                 && !origin.owners().isEmpty()
                 && !origin.download().equals(download)
-                && origin.label().account().isEmpty();
+                && label().account().isEmpty();
     }
 
     Attempt with(Origin other) {
@@ -95,8 +124,12 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
         return new Attempt(origin, arrival, rejection, others);
     }
 
-    Attempt at(String time) {
-        return new Attempt(origin, arrival.at(time), rejection, revisions);
+    Attempt with(UploadDetails other) {
+        return new Attempt(origin, other, rejection, revisions);
+    }
+
+    Attempt rejectedAs(SubmissionResult other) {
+        return new Attempt(origin, arrival, other, revisions);
     }
 
     /** This attempt, whose last revision is to be graded with {@code settings}. */
@@ -104,5 +137,12 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
         List<Revision> all = new ArrayList<>(revisions);
         all.add(all.removeLast().with(settings));
         return with(all);
+    }
+
+    /** This attempt, in which {@code revision} counts. */
+    Attempt regradedAs(Revision revision) {
+        return graded().equals(Optional.of(revision))
+                ? this
+                : with(Stream.concat(revisions.stream(), Stream.of(revision)).toList());
     }
 }

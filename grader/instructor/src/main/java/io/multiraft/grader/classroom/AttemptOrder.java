@@ -26,7 +26,7 @@ final class AttemptOrder {
             all.add(newer < 0 ? all.size() : newer, attempt);
         }
         sortWhereKnown(all, AttemptOrder::sequence);
-        sortWhereKnown(all, AttemptOrder::time);
+        sortWhereKnown(all, Attempt::time);
         return all;
     }
 
@@ -35,7 +35,8 @@ final class AttemptOrder {
         List<Attempt> all = new ArrayList<>(sorted);
         for (Attempt attempt : dated) {
             int later = Iterables.indexOf(
-                    all.reversed(), other -> time(other) != null && time(other).compareTo(time(attempt)) <= 0);
+                    all.reversed(),
+                    other -> other.time() != null && other.time().compareTo(attempt.time()) <= 0);
             all.add(later < 0 ? 0 : all.size() - later, attempt);
         }
         return all;
@@ -52,10 +53,8 @@ final class AttemptOrder {
     }
 
     static boolean hasOlderFiles(Attempt attempt, Attempt other) {
-        String file = attempt.arrival().file();
-        if (file.equals(other.arrival().file())
-                && !Submission.isArchive(file)
-                && attempt.origin().download().equals(other.origin().download())) {
+        String file = attempt.file();
+        if (file.equals(other.file()) && !Submission.isArchive(file) && attempt.sharesDownloadWith(other)) {
             return false; // a folder that is updated in place looks older if its newest file was deleted
         }
         Long own = attempt.origin().modifiedMillis();
@@ -65,7 +64,7 @@ final class AttemptOrder {
 
     /** Whether the platform says which of the two is newer. */
     static boolean isKnown(Attempt first, Attempt second) {
-        return differ(time(first), time(second)) || differ(sequence(first), sequence(second));
+        return differ(first.time(), second.time()) || differ(sequence(first), sequence(second));
     }
 
     /** Canvas renames a file when an extension takes its mark "late" away, but keeps its number. */
@@ -73,15 +72,12 @@ final class AttemptOrder {
         return sequence(first) != null && sequence(first).equals(sequence(second));
     }
 
-    private static boolean differ(Object first, Object second) {
+    /** Whether both are known, and are not the same. */
+    static boolean differ(Object first, Object second) {
         return first != null && second != null && !first.equals(second);
     }
 
-    private static String time(Attempt attempt) {
-        return attempt.arrival().time();
-    }
-
     private static BigInteger sequence(Attempt attempt) {
-        return attempt.origin().label().sequence();
+        return attempt.label().sequence();
     }
 }

@@ -8,37 +8,28 @@ import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/** One of a student's attempts for a lab, taken as the one that counts: its result, and what to say about the others. */
-public final class Choice {
-    private final GradedAssignment lab;
-    private final String submission;
-    private final Attempt chosen;
-
-    /** The stored attempts that could count, the oldest first. */
-    private final List<Attempt> candidates;
-
-    private final List<Attempt> tooLate;
-    private final List<Attempt> outscored;
-
-    private Choice(
-            GradedAssignment lab,
-            String submission,
-            Attempt chosen,
-            List<Attempt> candidates,
-            List<Attempt> tooLate,
-            List<Attempt> outscored) {
-        this.lab = lab;
-        this.submission = submission;
-        this.chosen = chosen;
-        this.candidates = candidates;
-        this.tooLate = tooLate;
-        this.outscored = outscored;
-    }
-
+/**
+ * One of a student's attempts for a lab, taken as the one that counts: its result, and what to say about the others.
+ *
+ * @param submission the name of the student or submission in the results folder
+ * @param upload the chosen attempt itself
+ * @param candidates the stored attempts that could count, the oldest first
+ * @param tooLate the later attempts that are too late for any points
+ * @param outscored the later attempts that earn no more
+ */
+public record Choice(
+        GradedAssignment lab,
+        String submission,
+        Attempt upload,
+        List<Attempt> candidates,
+        List<Attempt> tooLate,
+        List<Attempt> outscored) {
     /** A choice for each attempt of {@code submission} that has code or may have some, the oldest first. There is at least one. */
     public static List<Choice> allOf(GradedAssignment lab, String submission) {
         List<Attempt> all = lab.attemptsOf(submission);
@@ -63,25 +54,17 @@ public final class Choice {
 
     /** This choice, beside the later attempts that are too late for any points, and those that earn no more. */
     public Choice beside(List<Choice> late, List<Choice> notBetter) {
-        return new Choice(lab, submission, chosen, candidates, storedAttemptsOf(late), storedAttemptsOf(notBetter));
+        return new Choice(lab, submission, upload, candidates, storedAttemptsOf(late), storedAttemptsOf(notBetter));
     }
 
     private List<Attempt> storedAttemptsOf(List<Choice> choices) {
-        return choices.stream()
-                .map(choice -> choice.chosen)
-                .filter(candidates::contains)
-                .toList();
+        return choices.stream().map(Choice::upload).filter(candidates::contains).toList();
     }
 
     private Stream<Attempt> withSameCode() {
-        return chosen.code() == null
-                ? Stream.of(chosen)
-                : candidates.stream().filter(other -> chosen.code().equals(other.code()));
-    }
-
-    /** The name of the student or submission in the results folder. */
-    public String submission() {
-        return submission;
+        return upload.code() == null
+                ? Stream.of(upload)
+                : candidates.stream().filter(other -> upload.code().equals(other.code()));
     }
 
     /** All stored attempts, the oldest first. */
@@ -89,9 +72,9 @@ public final class Choice {
         return lab.attemptsOf(submission);
     }
 
-    /** The chosen attempt itself. */
-    public Attempt upload() {
-        return chosen;
+    /** The team in the roster, or else all who share the upload; null for a single student. */
+    public String team() {
+        return lab.teamOf(upload);
     }
 
     /** The attempt whose result counts. Handing in the same code again does not undo a regrade. */
@@ -99,7 +82,7 @@ public final class Choice {
         return withSameCode()
                 .filter(other -> other.revisions().size() > 1)
                 .reduce((first, last) -> last)
-                .orElse(chosen);
+                .orElse(upload);
     }
 
     /** When the code was first handed in. Handing it in again does not make it late. */
@@ -112,7 +95,7 @@ public final class Choice {
 
     /** Whether no stored attempt with code is newer. */
     public boolean isNewest() {
-        return chosen.equals(candidates.getLast());
+        return upload.equals(candidates.getLast());
     }
 
     /** Whether there were earlier attempts to choose from. */
@@ -122,27 +105,23 @@ public final class Choice {
 
     /** Whether only the names of the files have put this attempt after one with other code. */
     public boolean isOrderGuessed() {
-        return chosen.origin().ownership() != Ownership.INSTRUCTOR
+        return upload.origin().ownership() != Ownership.INSTRUCTOR
                 && rivals().stream()
-                        .anyMatch(other -> !Objects.equals(other.code(), chosen.code())
-                                && other.origin()
-                                        .download()
-                                        .equals(chosen.origin().download())
-                                && !other.arrival()
-                                        .file()
-                                        .equals(chosen.arrival().file())
-                                && !AttemptOrder.isKnown(other, chosen)
-                                && !AttemptOrder.hasOlderFiles(other, chosen));
+                        .anyMatch(other -> !Objects.equals(other.code(), upload.code())
+                                && other.sharesDownloadWith(upload)
+                                && !other.file().equals(upload.file())
+                                && !AttemptOrder.isKnown(other, upload)
+                                && !AttemptOrder.hasOlderFiles(other, upload));
     }
 
     /** Whether the attempt has code without a verdict, or has not been read. */
     public boolean needsGrading() {
-        return result().filter(SubmissionResult::isVerdict).isEmpty();
+        return verdict().isEmpty();
     }
 
-    /** The later attempts that are too late for any points. */
-    public List<Attempt> tooLate() {
-        return tooLate;
+    /** The {@link #result}, if it says anything about the submission. */
+    public Optional<SubmissionResult> verdict() {
+        return result().filter(SubmissionResult::isVerdict);
     }
 
     /** The result of the attempt; empty if it is not graded yet. */
@@ -152,8 +131,8 @@ public final class Choice {
         Optional<SubmissionResult> result = Optional.ofNullable(attempt.rejection())
                 .map(rejection -> rejection.of(submission, attempt.code(), null, List.of(), arrival));
         List<SubmissionResult> earlier = new ArrayList<>();
-        for (Revision revision : Iterables.skip(attempt.revisions(), result.isPresent() ? 1 : 0)) {
-            result.ifPresent(each -> earlier.add(0, each));
+        for (Revision revision : attempt.tested()) {
+            result.ifPresent(earlier::addFirst);
             result = lab.store()
                     .result(revision)
                     .map(each -> each.of(submission, revision.code(), revision.why(), List.of(), arrival));
@@ -165,14 +144,14 @@ public final class Choice {
     public UploadDetails arrival() {
         UploadDetails first = firstArrival();
         List<Text> remarks = new ArrayList<>();
-        if (chosen.origin().commit() == null) {
+        if (upload.origin().commit() == null) {
             remarks.addAll(remarksOnOtherUploads());
-        } else if (chosen.code() != null && candidates.size() > 1) {
+        } else if (upload.code() != null && candidates.size() > 1) {
             remarks.add(
-                    Text.of("feedback.commit-graded", chosen.origin().commit().shortId()));
+                    Text.of("feedback.commit-graded", upload.origin().commit().shortId()));
         }
-        remarks.addAll(chosen.arrival().translatableRemarks());
-        return UploadDetails.of(chosen.arrival().file(), first.time(), first.markedLate(), lab.teamOf(chosen), remarks);
+        remarks.addAll(upload.arrival().translatableRemarks());
+        return UploadDetails.of(upload.file(), first.time(), first.markedLate(), team(), remarks);
     }
 
     private List<Text> remarksOnOtherUploads() {
@@ -180,11 +159,9 @@ public final class Choice {
         if (isRepeated()) {
             remarks.add(preference());
         }
-        outscored.forEach(attempt -> remarks.add(
-                Text.of("feedback.attempt-not-better", attempt.arrival().file())));
-        tooLate.forEach(attempt -> remarks.add(
-                Text.of("feedback.attempt-too-late", attempt.arrival().file())));
-        if (chosen.code() != null) {
+        outscored.forEach(attempt -> remarks.add(Text.of("feedback.attempt-not-better", attempt.file())));
+        tooLate.forEach(attempt -> remarks.add(Text.of("feedback.attempt-too-late", attempt.file())));
+        if (upload.code() != null) {
             attempts().forEach(attempt -> remarkIfWithoutCode(attempt).ifPresent(remarks::add));
         }
         return remarks;
@@ -192,42 +169,38 @@ public final class Choice {
 
     /** A platform may give each member of a team a copy. An attempt of the {@link OldLayout} has its own remarks. */
     private List<Attempt> rivals() {
-        return candidates.subList(0, Math.max(0, candidates.lastIndexOf(chosen))).stream()
-                .filter(other -> chosen.origin().ownership() != Ownership.NAME && !other.isUnreadable())
-                .filter(other -> !Objects.equals(other.code(), chosen.code())
-                        || (lab.teamOf(chosen) == null && !AttemptOrder.haveSameNumber(other, chosen)))
-                .filter(other -> !chosen.origin()
-                        .files()
-                        .entrySet()
-                        .containsAll(other.origin().files().entrySet()))
+        Set<Map.Entry<String, String>> ownFiles = upload.origin().files().entrySet();
+        return candidates.subList(0, Math.max(0, candidates.lastIndexOf(upload))).stream()
+                .filter(other -> upload.origin().ownership() != Ownership.NAME && !other.isUnreadable())
+                .filter(other -> !Objects.equals(other.code(), upload.code())
+                        || (team() == null && !AttemptOrder.haveSameNumber(other, upload)))
+                .filter(other -> !ownFiles.containsAll(other.origin().files().entrySet()))
                 .toList();
     }
 
     private Text preference() {
         List<Attempt> rivals = rivals();
-        String name = chosen.arrival().file();
+        String name = upload.file();
         List<String> others = rivals.stream()
-                .map(other -> other.arrival().file())
+                .map(Attempt::file)
                 .filter(other -> !other.equals(name))
                 .distinct()
                 .toList();
         int count = rivals.size() + 1 + outscored.size() + tooLate.size();
         Text times = count == 2 ? Text.of("feedback.twice") : Text.of("feedback.times", count);
+        String path = Download.shortName(upload.origin().download()) + "/" + name;
         Text choice = others.isEmpty()
-                ? Text.of(
-                        "feedback.attempt-graded",
-                        times,
-                        Download.shortName(chosen.origin().download()) + "/" + name)
+                ? Text.of("feedback.attempt-graded", times, path)
                 : Text.of("feedback.attempt-preferred", times, name, Text.join("text.join.or", others));
-        return rivals.stream().allMatch(other -> AttemptOrder.isKnown(other, chosen))
+        return rivals.stream().allMatch(other -> AttemptOrder.isKnown(other, upload))
                 ? choice
                 : Text.of("feedback.order-unknown", choice);
     }
 
     private Optional<Text> remarkIfWithoutCode(Attempt attempt) {
-        String file = attempt.arrival().file();
+        String file = attempt.file();
         boolean isLast = attempt.equals(attempts().getLast());
-        if (attempt.isUnreadable() && (isLast || !file.equals(chosen.arrival().file()))) {
+        if (attempt.isUnreadable() && (isLast || !file.equals(upload.file()))) {
             return Optional.of(Text.of(
                     "feedback.attempt-not-graded", file, attempt.rejection().translatableReason()));
         }

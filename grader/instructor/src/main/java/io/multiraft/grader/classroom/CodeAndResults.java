@@ -74,18 +74,16 @@ public final class CodeAndResults {
                 .flatMap(settings -> JsonFiles.read(fileOfGrader(RELEASES, settings.grader()), Release.class));
     }
 
-    /** The results folder that contains this store. */
-    public ResultFolder resultFolder() {
-        return new ResultFolder(folder.resolveSibling(""));
+    /** The folder of the lab. */
+    Path folder() {
+        return folder;
     }
 
     /** The scoring from which {@code result} was made. */
     public Scoring scoringOf(SubmissionResult result) {
-        if (!result.dependsOnSettings()) {
-            return Scoring.UNKNOWN;
-        }
-        return storedScoringOf(result)
-                .orElseGet(() -> result.report() == null ? Scoring.UNKNOWN : Scoring.of(result.report()));
+        return result.dependsOnSettings()
+                ? storedScoringOf(result).orElseGet(() -> Scoring.of(result))
+                : Scoring.UNKNOWN;
     }
 
     /** The bonus that {@code result} could have earned. Like the maximum, it is also known without a verdict. */
@@ -162,19 +160,16 @@ public final class CodeAndResults {
         oldCode.computeIfAbsent(revision.code(), any -> new ArrayList<>()).add(sources);
     }
 
-    /** Stores the code of {@code attempts}, and those of their results that only {@code source} has. */
-    void addAll(CodeAndResults source, List<Attempt> attempts) {
+    /** Stores all code of {@code facts}, and those of its results that only {@code source} has. */
+    void addAll(CodeAndResults source, AssignmentFacts facts) {
         for (String subfolder : List.of(SCORINGS, RELEASES)) {
             FileAccess.writeAll(folder.resolve(subfolder), FileAccess.readAll(source.folder.resolve(subfolder)));
         }
-        attempts.stream()
-                .flatMap(attempt -> attempt.revisions().stream())
-                .distinct()
-                .forEach(revision -> {
-                    add(source.code(revision.code()));
-                    source.result(revision)
-                            .filter(other -> !hasVerdict(revision))
-                            .ifPresent(result -> add(revision, result));
-                });
+        for (Revision revision : facts.revisions()) {
+            add(source.code(revision.code()));
+            if (!hasVerdict(revision)) {
+                source.result(revision).ifPresent(result -> add(revision, result));
+            }
+        }
     }
 }

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.grading.SubmissionGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.text.Language;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,59 +28,46 @@ public final class FailureDiagrams {
     private static final String WITHOUT_ADDRESS = "<head><script>history.replaceState = () => {};</script>";
 
     private final Path home;
-    private final ResultFolder results;
-    private final Semester semester;
     private final Map<Path, Object> locks = new ConcurrentHashMap<>();
 
     /** {@code home} is the root of this repository. */
-    public FailureDiagrams(Path home, ResultFolder results, Semester semester) {
-        this.semester = semester;
+    public FailureDiagrams(Path home) {
         this.home = home;
-        this.results = results;
     }
 
-    /** Whether {@link #page} has to run a test. */
-    public boolean isMissing(SubmissionResult result) {
-        return !Files.exists(file(result));
-    }
-
-    /** The name depends on all that decides the failure, so that a diagram is never shown for another result. */
-    private Path file(SubmissionResult result) {
-        String identity = result.code() + result.settings();
-        return results.diagrams(result.lab())
-                .resolve(Hashing.sha256()
-                                .hashString(identity, StandardCharsets.UTF_8)
-                                .toString()
-                                .substring(0, 32) + Language.current().suffix() + ".html");
-    }
-
-    /** The page that shows how {@code test} fails, without seeds; empty if the failure cannot be shown. */
-    public Optional<String> page(SubmissionResult result, GradeReport.Test test, Sandbox.Mode sandbox) {
-        synchronized (locks.computeIfAbsent(file(result), name -> new Object())) { // a team has one diagram
-            if (isMissing(result)) {
-                draw(result, test, sandbox);
+    /**
+     * The page that shows how {@code test} fails, without seeds; empty if the failure cannot be shown.
+     *
+     * @param sandbox is asked only if the test has to be run
+     */
+    public Optional<String> page(
+            GradedAssignment lab, SubmissionResult result, GradeReport.Test test, Supplier<Sandbox.Mode> sandbox) {
+        // the name depends on all that decides the failure, so that a diagram is never shown for another result
+        String name = Revision.nameOf(result.code() + result.settings())
+                + Language.current().suffix();
+        Path file = lab.store().folder().resolve("diagrams").resolve(name + ".html");
+        synchronized (locks.computeIfAbsent(file, _ -> new Object())) { // a team has one diagram
+            if (!Files.exists(file)) {
+                draw(lab, result, test, sandbox.get()).ifPresent(page -> FileAccess.write(file, page));
             }
         }
-        return Optional.of(file(result))
-                .filter(Files::exists)
-                .map(FileAccess::read)
-                .filter(page -> !page.isEmpty());
+        return Optional.of(file).filter(Files::exists).map(FileAccess::read).filter(page -> !page.isEmpty());
     }
 
     /** The files of the failure have the student's code and the seed of the run. A report names them relative to {@link #home}. */
-    private void draw(SubmissionResult result, GradeReport.Test test, Sandbox.Mode sandbox) {
-        GradedAssignment lab = semester.lab(result.lab());
-        Duration timeLimit = Duration.ofMinutes(lab.facts().options().timeLimitMinutes());
+    private Optional<String> draw(
+            GradedAssignment lab, SubmissionResult result, GradeReport.Test test, Sandbox.Mode sandbox) {
+        Duration timeLimit = Duration.ofMinutes(lab.options().timeLimitMinutes());
         Path files = FileAccess.unchecked(
                 () -> Files.createTempDirectory(Files.createDirectories(home.resolve(".lab")), "diagram-"));
         try {
-            new GradingProcess(home, timeLimit, sandbox)
+            return new GradingProcess(home, timeLimit, sandbox)
                     .grade(test.name(), lab.store().code(result.code()), result.settings(), Language.current(), files)
                     .report()
                     .map(SubmissionGrading.Result::report)
                     .filter(report -> !report.hasErrors())
-                    .map(report -> report.labs().get(0).steps().get(0).tests().get(0))
-                    .ifPresent(again -> FileAccess.write(file(result), pageOf(again, test)));
+                    .flatMap(report -> report.allTests().findFirst())
+                    .map(again -> pageOf(again, test));
         } finally {
             FileAccess.deleteFolder(files);
         }

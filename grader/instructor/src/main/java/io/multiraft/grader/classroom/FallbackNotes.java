@@ -4,7 +4,6 @@ package io.multiraft.grader.classroom;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.text.StoredText;
 import io.multiraft.grader.text.Text;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,15 +37,12 @@ public final class FallbackNotes {
 
     /** The notes of {@code report}, without the seed in the command that shows a failure. */
     public static List<Text> withoutSeed(GradeReport report) {
-        List<Text> notes = new ArrayList<>();
-        for (Text note : notesOf(report)) {
-            if (note.key().equals("run.see-own-layers")) {
-                String command = note.values().get(0).toString();
-                notes.add(Text.of("run.try-own-layers", command.replaceFirst(" --seed .*", "")));
-            } else {
-                notes.add(note);
-            }
-        }
-        return notes;
+        return notesOf(report).stream().map(FallbackNotes::withoutSeed).toList();
+    }
+
+    private static Text withoutSeed(Text note) {
+        return note.key().equals("run.see-own-layers")
+                ? Text.of("run.try-own-layers", note.values().get(0).toString().replaceFirst(" --seed .*", ""))
+                : note;
     }
 }

@@ -2,22 +2,26 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultimap;
+import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.MoodleStatus;
-import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.submission.Scope;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +33,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The facts of one lab, and what follows from them without the instructor's rules: who has made which attempts. */
 public final class GradedAssignment {
@@ -39,7 +42,7 @@ public final class GradedAssignment {
     private final Set<String> removed;
     private final Supplier<Map<String, MoodleStatus>> statusesInMoodle;
     private final Map<String, String> teamsByKey;
-    private final Map<String, List<Student>> teams;
+    private final SetMultimap<String, String> teams = TreeMultimap.create();
     private final SortedMap<String, List<Attempt>> attempts = new TreeMap<>();
 
     /** {@code isRemoved} is true for the submissions that the instructor has removed from the class. */
@@ -50,14 +53,14 @@ public final class GradedAssignment {
         statusesInMoodle = Suppliers.memoize(
                 () -> facts.ownsRoster() ? MoodleStatus.byKey(facts.roster(), facts.imports() != null) : Map.of());
         teamsByKey = roster().map(Roster::teamsByKey).orElse(Map.of());
-        teams = roster().map(Roster::teams).orElse(Map.of());
-        facts.attempts()
-                .forEach(attempt -> membersOf(attempt)
-                        .forEach(member -> attempts.computeIfAbsent(member, any -> new ArrayList<>())
-                                .add(attempt)));
-        removed = attempts.keySet().stream().filter(isRemoved).collect(Collectors.toSet());
-        attempts.keySet().removeAll(removed);
-        attempts.replaceAll((member, asSeen) -> AttemptOrder.sorted(asSeen));
+        teamsByKey.forEach((key, team) -> teams.put(team, key));
+        ListMultimap<String, Attempt> asSeen = ArrayListMultimap.create();
+        for (Attempt attempt : facts.attempts()) {
+            membersOf(attempt).forEach(member -> asSeen.put(member, attempt));
+        }
+        removed = Set.copyOf(Sets.filter(asSeen.keySet(), isRemoved::test));
+        asSeen.keySet().removeAll(removed);
+        asSeen.keySet().forEach(member -> attempts.put(member, AttemptOrder.sorted(asSeen.get(member))));
     }
 
     /** For example {@code lab1}. */
@@ -69,6 +72,10 @@ public final class GradedAssignment {
         return facts;
     }
 
+    public LabOptions options() {
+        return facts.options();
+    }
+
     public CodeAndResults store() {
         return store;
     }
@@ -78,9 +85,20 @@ public final class GradedAssignment {
         return new MarkSheets(store.huntFolder());
     }
 
+    /** The files in which people and scripts find the result and the code of each student. */
+    public WorkingCopies copies() {
+        return new WorkingCopies(store.folder());
+    }
+
     /** The students and teams of this lab. */
     public Optional<Roster> roster() {
         return Optional.ofNullable(facts.roster());
+    }
+
+    /** The students of the {@link #roster} whose file certainly has this name. */
+    public List<Student> ownersOf(String file) {
+        return roster().map(own -> DownloadContents.ownersOf(file, new StudentIndex(own)))
+                .orElse(List.of());
     }
 
     /** What Moodle's worksheet for this lab says about the submission of the student {@code key}. */
@@ -93,14 +111,14 @@ public final class GradedAssignment {
         return with(other, Set.of());
     }
 
-    /** This lab with the code and the results of another folder. */
-    GradedAssignment in(CodeAndResults otherStore) {
-        return new GradedAssignment(name, facts, otherStore, removed::contains);
-    }
-
     /** The same, with the submissions {@code restored} back in the class. */
     GradedAssignment with(AssignmentFacts other, Set<String> restored) {
         return new GradedAssignment(name, other, store, Sets.difference(removed, restored)::contains);
+    }
+
+    /** This lab with the code and the results of another folder. */
+    GradedAssignment in(CodeAndResults otherStore) {
+        return new GradedAssignment(name, facts, otherStore, removed::contains);
     }
 
     /** The names of all who have an attempt, sorted. */
@@ -124,42 +142,37 @@ public final class GradedAssignment {
                 .map(attempt -> attempt.origin().commit())
                 .collect(Collectors.toCollection(HashSet::new));
         for (Attempt attempt : stored.reversed()) {
-            facts.imports().commits().getOrDefault(attempt.arrival().file(), List.of()).stream()
+            facts.imports().commits().getOrDefault(attempt.file(), List.of()).stream()
                     .filter(known::add)
                     .forEach(commit -> unread.add(attempt.unreadAt(commit.time(), commit)));
         }
         statusInMoodle(submission)
                 .time()
                 .filter(time -> !time.equals(facts.imports().confirmedTimes().get(submission)))
-                .filter(time -> stored.stream()
-                        .map(attempt -> attempt.arrival().time())
-                        .allMatch(own -> own != null && own.compareTo(time) < 0))
+                .filter(time ->
+                        stored.stream().map(Attempt::time).allMatch(own -> own != null && own.compareTo(time) < 0))
                 .ifPresent(time -> unread.add(stored.getLast().unreadAt(time, /* commit= */ null)));
         return unread;
     }
 
     /** The newest file of each submission, by its name. */
     public Map<String, String> files() {
-        return Maps.transformValues(attempts, all -> all.getLast().arrival().file());
+        return Maps.transformValues(attempts, all -> all.getLast().file());
     }
 
     /** All for whom {@code attempt} counts. */
     Set<String> membersOf(Attempt attempt) {
         Origin origin = attempt.origin();
         if (origin.team() != null && teams.containsKey(origin.team())) {
-            return membersOf(origin.team());
+            return teams.get(origin.team());
         }
         Set<String> members = new TreeSet<>(origin.owners());
         if (origin.ownership() != Ownership.NAME) {
             origin.owners().stream()
                     .filter(teamsByKey::containsKey)
-                    .forEach(owner -> members.addAll(membersOf(teamsByKey.get(owner))));
+                    .forEach(owner -> members.addAll(teams.get(teamsByKey.get(owner))));
         }
         return members;
-    }
-
-    private Set<String> membersOf(String team) {
-        return teams.get(team).stream().map(Student::key).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The team in the roster, or else all who share {@code attempt}; null for a single student. */
@@ -170,21 +183,19 @@ public final class GradedAssignment {
         }
         return members.stream()
                 .map(teamsByKey::get)
-                .filter(team -> team != null && membersOf(team).equals(members))
+                .filter(team -> team != null && teams.get(team).equals(members))
                 .findFirst()
                 .orElse(String.join(" + ", members));
     }
 
     /** This lab, in which {@code revision} counts for the attempts {@code corrected}. */
     public GradedAssignment regraded(Collection<Attempt> corrected, Revision revision) {
-        return with(facts.with(facts.attempts().stream()
-                .map(attempt ->
-                        corrected.stream().anyMatch(each -> each.isSameAs(attempt) && each.sharesOwnerWith(attempt))
-                                        && !attempt.graded().equals(Optional.of(revision))
-                                ? attempt.with(Stream.concat(attempt.revisions().stream(), Stream.of(revision))
-                                        .toList())
-                                : attempt)
-                .toList()));
+        List<Attempt> all = new ArrayList<>(facts.attempts());
+        all.replaceAll(
+                attempt -> corrected.stream().anyMatch(each -> each.isSameAs(attempt) && each.sharesOwnerWith(attempt))
+                        ? attempt.regradedAs(revision)
+                        : attempt);
+        return with(facts.with(all));
     }
 
     /** Whether Moodle's numbers in the downloads are those of {@code worksheet}; empty if there are none to compare. */
@@ -193,15 +204,33 @@ public final class GradedAssignment {
                 .flatMap(student -> attemptsOf(student.key()).stream()
                         .filter(attempt ->
                                 teamOf(attempt) == null && attempt.origin().team() == null)
-                        .map(attempt -> attempt.origin().label())
+                        .map(Attempt::label)
                         .filter(label -> label.platform() == Label.Platform.MOODLE)
-                        .map(label -> label.account().equals(MoodleWorksheet.participant(student))))
+                        .map(label -> label.isOfParticipant(student)))
                 .reduce(Boolean::logicalOr);
+    }
+
+    /** Whether {@code attempt} counts for anybody who is still in the class. */
+    boolean isOfClass(Attempt attempt) {
+        return !Collections.disjoint(membersOf(attempt), submissions());
+    }
+
+    /** The results folder that has this lab. */
+    public ResultFolder results() {
+        return new ResultFolder(store.folder().resolveSibling(""));
     }
 
     /** The command that grades the stored code of the submissions without a result. */
     public String commandToFinish() {
-        return store.resultFolder().command("grade " + name);
+        return results().command("grade " + name);
+    }
+
+    /**
+     * The command that grades all stored code with today's settings. No printed command names the path of a download, because the
+     * instructor may have saved that of another assignment there by the time it is run.
+     */
+    public String commandToGradeAgain() {
+        return results().command("grade " + name + " --change-settings");
     }
 
     /**
@@ -210,20 +239,13 @@ public final class GradedAssignment {
      */
     public boolean lacksLastLabOf(Scope today) {
         return facts.attempts().stream()
-                .filter(attempt -> !Collections.disjoint(membersOf(attempt), submissions()))
+                .filter(this::isOfClass)
                 .flatMap(attempt -> attempt.graded().flatMap(store::result).stream())
-                .map(result -> store.scoringOf(result).parts().keySet())
+                .map(store::scoringOf)
                 .distinct()
-                .flatMap(parts ->
-                        parts.stream()
-                                .flatMap(part -> today.labOf(part).stream())
-                                .max(Comparator.naturalOrder())
-                                .stream())
-                .anyMatch(storedLab -> storedLab.compareTo(today.lastLab()) < 0);
-    }
-
-    /** Whether {@code revision} has to be graded. */
-    public boolean needsGrading(Revision revision) {
-        return !store.hasVerdict(revision);
+                .map(scoring -> scoring.parts().keySet().stream()
+                        .flatMap(part -> today.labOf(part).stream())
+                        .toList())
+                .anyMatch(labs -> !labs.isEmpty() && Collections.max(labs).compareTo(today.lastLab()) < 0);
     }
 }

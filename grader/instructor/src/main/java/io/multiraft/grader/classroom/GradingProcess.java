@@ -15,7 +15,6 @@ import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.TemporarySources;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.text.Language;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -33,14 +32,11 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Grades code in a process of its own, so that no submission can stop the grading of the others. The
  * process is killed after a time limit, and only the beginning of its standard error is kept.
+ *
+ * @param home root of this repository
  */
-final class GradingProcess {
+record GradingProcess(Path home, Duration timeLimit, Sandbox.Mode sandbox) {
     private static final int MAX_MESSAGE_BYTES = 20_000;
-
-    private final Path home;
-    private final Duration timeLimit;
-    private final Sandbox.Mode sandbox;
-    private volatile boolean shuttingDown;
 
     /**
      * How the process has ended.
@@ -50,22 +46,6 @@ final class GradingProcess {
      * @param messages beginning of what it has printed to standard error
      */
     record Outcome<T>(Optional<T> report, boolean timedOut, int exitCode, String messages) {}
-
-    /**
-     * Takes the parameters that are the same for all submissions.
-     *
-     * @param home root of this repository
-     */
-    GradingProcess(Path home, Duration timeLimit, Sandbox.Mode sandbox) {
-        this.home = home;
-        this.timeLimit = timeLimit;
-        this.sandbox = sandbox;
-    }
-
-    /** Grades the repository that consists of {@code code}. Its messages are stored, so they are English. */
-    Outcome<SubmissionGrading.Result> grade(String lab, Map<String, byte[]> code, Settings settings) {
-        return grade(lab, code, settings, Language.ENGLISH, /* pages= */ null);
-    }
 
     /** Grades one test or assignment. The report names the page in the folder {@code pages} that shows a failure. */
     Outcome<SubmissionGrading.Result> grade(
@@ -92,7 +72,7 @@ final class GradingProcess {
             command.addAll(List.of("./" + SubmissionResult.ANYBODY, "request.json", "result.json"));
             TemporarySources sources = new TemporarySources(home, folder.resolve(SubmissionResult.ANYBODY));
             try (sources) {
-                return FileAccess.unchecked(() -> runProcess(command, folder, folder.resolve("result.json"), type));
+                return FileAccess.unchecked(() -> runProcess(command, folder, type));
             }
         }
     }
@@ -108,34 +88,25 @@ final class GradingProcess {
         return options;
     }
 
-    private <T> Outcome<T> runProcess(List<String> command, Path folder, Path reportFile, Class<T> type)
-            throws IOException {
+    private <T> Outcome<T> runProcess(List<String> command, Path folder, Class<T> type) throws IOException {
         Process process = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        Thread endWithThisProcess = new Thread(() -> {
-            shuttingDown = true;
-            end(process);
-        });
+        Thread endWithThisProcess = new Thread(() -> end(process));
         Runtime.getRuntime().addShutdownHook(endWithThisProcess);
         try {
             // in a thread of its own, because the common pool has fewer threads than there are processes
             CompletableFuture<String> messages = CompletableFuture.supplyAsync(
-                    () -> firstBytes(new BufferedInputStream(process.getErrorStream())),
-                    task -> new Thread(task, "messages").start());
+                    () -> firstBytes(process.getErrorStream()),
+                    Thread.ofPlatform().name("messages")::start);
             boolean ended = RunningTime.clock().await(process::waitFor, timeLimit);
             end(process);
             int exitCode = process.waitFor();
-            if (shuttingDown) {
-                throw new CancellationException("the grading was cancelled"); // so that no result is stored
-            }
-            boolean hasReport = ended && exitCode == ExitCode.OK && Files.exists(reportFile);
-            return new Outcome<>(
-                    hasReport ? Optional.of(Json.read(reportFile, type)) : Optional.empty(),
-                    !ended,
-                    exitCode,
-                    messages.join());
+            Optional<T> report = Optional.of(folder.resolve("result.json"))
+                    .filter(file -> ended && exitCode == ExitCode.OK && Files.exists(file))
+                    .map(file -> Json.read(file, type));
+            return new Outcome<>(report, !ended, exitCode, messages.join());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the grading was interrupted", e);
@@ -145,11 +116,12 @@ final class GradingProcess {
         }
     }
 
+    /** If this process is ending, the hook has killed the child, whose outcome must not be stored. */
     private static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // this process is ending, so the hook runs
+            throw new CancellationException("the grading was cancelled");
         }
     }
 

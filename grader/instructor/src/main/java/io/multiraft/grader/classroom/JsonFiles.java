@@ -28,7 +28,11 @@ public final class JsonFiles {
 
     /** Writes {@code value}, unless the file has it already. */
     public static void write(Path file, Object value) {
-        String text = Json.toIndentedText(value) + "\n";
+        writeText(file, Json.toIndentedText(value) + "\n");
+    }
+
+    /** The same for any {@code text}. */
+    public static void writeText(Path file, String text) {
         if (!Files.exists(file) || !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), FileAccess.readBytes(file))) {
             FileAccess.writeDurably(file, text);
         }

@@ -3,7 +3,6 @@ package io.multiraft.grader.classroom;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.run.RunSeeds;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -23,12 +22,7 @@ public record LabOptions(long seed, boolean isolated, long schedules, int timeLi
     private static final int DEFAULT_TIME_LIMIT_MINUTES = 20;
     private static final long MIN_NEW_SEED = 1L << 48;
 
-    /** The usual options of {@code lab}, with the seed that students use. */
-    public static LabOptions defaults(String lab) {
-        return defaults(LabDescription.named(lab).classSchedules());
-    }
-
-    /** The same for an assignment with this number of random runs. */
+    /** The usual options of an assignment with this number of random runs, and with the seed that students use. */
     public static LabOptions defaults(long schedules) {
         return new LabOptions(1, true, schedules, DEFAULT_TIME_LIMIT_MINUTES, /* allowsNoSandbox= */ false);
     }

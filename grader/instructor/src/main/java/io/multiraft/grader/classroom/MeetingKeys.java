@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.hunt.Baseline;
@@ -8,14 +9,15 @@ import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.submission.FileNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /** The folder {@code keys} of a hunt: the planted bugs, their pages, and what the bugs and the marks were made from. */
-public final class MeetingKeys {
+public record MeetingKeys(GradedAssignment lab) {
     /** Each student gets a bug for each of these. */
     public enum Try {
         FIRST,
@@ -42,31 +44,8 @@ public final class MeetingKeys {
         }
     }
 
-    /** Why a meeting no longer fits the results. */
-    public enum OutdatedBy {
-        CODE("other code counts now"),
-        SEED("the seed has changed"),
-        STEP("the step of the bug is no longer a part of the assignment");
-
-        private final String description;
-
-        OutdatedBy(String description) {
-            this.description = description;
-        }
-
-        public String description() {
-            return description;
-        }
-    }
-
     /** The hashes of the code and of the seed that counted when a student got these {@code points}. */
     record Marked(Map<String, Double> points, String code, String seed) {}
-
-    private final GradedAssignment lab;
-
-    public MeetingKeys(GradedAssignment lab) {
-        this.lab = lab;
-    }
 
     public Path folder() {
         return lab.store().huntFolder().resolve("keys");
@@ -113,38 +92,43 @@ public final class MeetingKeys {
         return file(student, attempt + "-tests.json");
     }
 
+    /** The keys of {@code student} that have a bug. */
+    public Map<Try, Key> planted(String student) {
+        Map<Try, Key> all = new EnumMap<>(Try.class);
+        for (Try attempt : Try.values()) {
+            read(student, attempt).filter(key -> key.bug() != null).ifPresent(key -> all.put(attempt, key));
+        }
+        return all;
+    }
+
     /** The tries of {@code student} for which this grader has not shown that the original code ends the hunt. */
-    public List<Try> unchecked(String student) {
-        return Stream.of(Try.values())
-                .filter(attempt -> read(student, attempt)
-                        .map(Key::bug)
-                        .filter(bug -> !bug.fitsThisGrader())
-                        .isPresent())
-                .toList();
+    public Set<Try> unchecked(String student) {
+        return Maps.filterValues(planted(student), key -> !key.bug().fitsThisGrader())
+                .keySet();
     }
 
     /** Identifies today's seed. Assistants get the keys, so these do not contain the seed itself. */
     String seed() {
-        return Revision.nameOf("seed " + lab.facts().options().seed());
+        return Revision.nameOf("seed " + lab.options().seed());
     }
 
     /** Why {@code key} does not fit the attempt that counts; {@code choice} is null if there is no such attempt. */
-    public Optional<OutdatedBy> changeSince(Key key, Choice choice) {
-        Optional<OutdatedBy> change = changeSince(key.code(), key.seed(), choice);
+    public Optional<String> changeSince(Key key, Choice choice) {
+        Optional<String> change = changeSince(key.code(), key.seed(), choice);
         if (change.isPresent() || key.bug() == null) {
             return change;
         }
         Scoring scoring = choice.result().map(lab.store()::scoringOf).orElse(Scoring.UNKNOWN);
         boolean hasLeft = !scoring.equals(Scoring.UNKNOWN)
                 && !scoring.parts().containsKey(key.bug().step());
-        return hasLeft ? Optional.of(OutdatedBy.STEP) : Optional.empty();
+        return hasLeft ? Optional.of("the step of the bug is no longer a part of the assignment") : Optional.empty();
     }
 
-    private Optional<OutdatedBy> changeSince(String code, String seed, Choice choice) {
+    private Optional<String> changeSince(String code, String seed, Choice choice) {
         if (!code.equals(codeOf(choice))) {
-            return Optional.of(OutdatedBy.CODE);
+            return Optional.of("other code counts now");
         }
-        return seed == null || seed.equals(seed()) ? Optional.empty() : Optional.of(OutdatedBy.SEED);
+        return seed == null || seed.equals(seed()) ? Optional.empty() : Optional.of("the seed has changed");
     }
 
     private static String codeOf(Choice choice) {
@@ -154,28 +138,21 @@ public final class MeetingKeys {
     }
 
     /** What has changed since a bug was planted for {@code student}. */
-    public Optional<OutdatedBy> changeSincePreparation(String student, Choice choice) {
-        for (Try attempt : Try.values()) {
-            Key key = read(student, attempt).orElse(null);
-            if (key != null && key.bug() != null && changeSince(key, choice).isPresent()) {
-                return changeSince(key, choice);
-            }
-        }
-        return Optional.empty();
+    public Optional<String> changeSincePreparation(String student, Choice choice) {
+        return planted(student).values().stream()
+                .flatMap(key -> changeSince(key, choice).stream())
+                .findFirst();
     }
 
     /** What has changed since the meeting in which {@code student} got these {@code points}. */
-    public Optional<OutdatedBy> changeSinceMarks(String student, Map<String, Double> points, Choice choice) {
-        Marked marked = marked(student);
-        Optional<OutdatedBy> change = changeSincePreparation(student, choice);
-        if (change.isEmpty() && marked != null && marked.points().equals(points)) {
-            return changeSince(marked.code(), marked.seed(), choice);
-        }
-        return change;
+    public Optional<String> changeSinceMarks(String student, Map<String, Double> points, Choice choice) {
+        return changeSincePreparation(student, choice)
+                .or(() -> marked(student, points).flatMap(marked -> changeSince(marked.code(), marked.seed(), choice)));
     }
 
-    private Marked marked(String student) {
-        return JsonFiles.read(file(student, "marked.json"), Marked.class).orElse(null);
+    private Optional<Marked> marked(String student, Map<String, Double> points) {
+        return JsonFiles.read(file(student, "marked.json"), Marked.class)
+                .filter(marked -> marked.points().equals(points));
     }
 
     /**
@@ -185,10 +162,9 @@ public final class MeetingKeys {
      * @param points empty if the student has no marks
      */
     public void remember(String student, Map<String, Double> points, Choice choice) {
-        Marked marked = marked(student);
         if (points.isEmpty()) {
             FileAccess.runUnchecked(() -> Files.deleteIfExists(file(student, "marked.json")));
-        } else if (marked == null || !marked.points().equals(points)) {
+        } else if (marked(student, points).isEmpty()) {
             JsonFiles.write(file(student, "marked.json"), new Marked(points, codeOf(choice), seed()));
         }
         for (Try attempt : Try.values()) {

@@ -40,9 +40,8 @@ public final class Meetings {
         FAILED
     }
 
-    private final Path home;
     private final GradedAssignment lab;
-    private final Sandbox.Mode sandbox;
+    private final GradingProcess process;
     private final int minutes;
     private final MeetingKeys keys;
 
@@ -54,25 +53,19 @@ public final class Meetings {
 
     /** {@code home} is the root of this repository. Outdated keys of the {@code students} must have been withdrawn. */
     public Meetings(Path home, GradedAssignment lab, List<String> students, Sandbox.Mode sandbox, int minutes) {
-        this.home = home;
         this.lab = lab;
-        this.sandbox = sandbox;
         this.minutes = minutes;
+        // before its search, the process may have to grade this lab and the earlier ones
+        Duration timeLimit =
+                Duration.ofMinutes(minutes).plusMinutes(lab.options().timeLimitMinutes());
+        process = new GradingProcess(home, timeLimit, sandbox);
         keys = new MeetingKeys(lab);
-        for (String student : students) {
-            for (Try attempt : Try.values()) {
-                keys.read(student, attempt).filter(key -> key.bug() != null).ifPresent(planted::add);
-            }
-        }
+        students.forEach(student -> planted.addAll(keys.planted(student).values()));
     }
 
     /** The steps in which {@code result} has passed a test. */
     public static List<GradeReport.Step> usableSteps(SubmissionResult result) {
-        if (result.report() == null) {
-            return List.of();
-        }
-        return result.report()
-                .allSteps()
+        return result.steps()
                 .filter(step -> LabStep.find(step.step()).isPresent())
                 .filter(step -> step.status() == GradeReport.Status.PASSED || step.score() > 0)
                 .toList();
@@ -103,7 +96,7 @@ public final class Meetings {
         String codeAndLab = result.code() + LabStep.named(key.bug().step()).lab();
         PlantedBug.Request request = PlantedBug.Request.toCheck(key.bug(), isolation(), baselines.get(codeAndLab));
         GradingProcess.Outcome<PlantedBug> outcome =
-                newProcess().plant(lab.store().code(result.code()), result.settings(), request);
+                process.plant(lab.store().code(result.code()), result.settings(), request);
         if (outcome.report().isEmpty()) {
             return outcome.timedOut() || outcome.exitCode() != 0 ? Check.FAILED : Check.NO_LONGER_SHOWS;
         }
@@ -119,20 +112,11 @@ public final class Meetings {
 
     /** Null if the code runs without isolation. */
     private Sandbox.Mode isolation() {
-        return lab.facts().options().isolated() ? sandbox : null;
-    }
-
-    private GradingProcess newProcess() {
-        // before its search, the process may have to grade this lab and the earlier ones
-        return new GradingProcess(
-                home,
-                Duration.ofMinutes(minutes).plusMinutes(lab.facts().options().timeLimitMinutes()),
-                sandbox);
+        return lab.options().isolated() ? process.sandbox() : null;
     }
 
     private MeetingKeys.Key search(SubmissionResult result, SortedMap<String, byte[]> code, int position, Try attempt) {
-        LabOptions options = lab.facts().options();
-        long secret = RunSeeds.from(options.seed()).of("hunt-" + lab.name(), 0) >>> SPARE_BITS;
+        long secret = RunSeeds.from(lab.options().seed()).of("hunt-" + lab.name(), 0) >>> SPARE_BITS;
         int number = attempt == Try.FIRST ? 0 : 1;
         long seed = secret + (long) position * Try.values().length + number;
         List<String> steps = stepsInOrder(result, secret + position + number);
@@ -140,14 +124,12 @@ public final class Meetings {
         Set<String> inOtherCode = new HashSet<>();
 
         for (MeetingKeys.Key other : planted) {
-            if (other.code().equals(result.code())) {
-                inSameCode.add(other.bug().id());
-            } else {
-                inOtherCode.add(other.bug().id());
-            }
+            (other.code().equals(result.code()) ? inSameCode : inOtherCode)
+                    .add(other.bug().id());
         }
-        GradingProcess process = newProcess();
         Set<String> remarks = new LinkedHashSet<>();
+        remarks.add("no suitable bug was found in " + String.join(", ", steps) + " within " + minutes
+                + " min each; a higher --time-limit searches again");
         for (String step : steps) {
             String codeAndLab = result.code() + LabStep.named(step).lab();
             PlantedBug.Request request = new PlantedBug.Request(
@@ -161,26 +143,18 @@ public final class Meetings {
                     /* planted= */ null);
             GradingProcess.Outcome<PlantedBug> outcome = process.plant(code, result.settings(), request);
             if (outcome.report().isPresent()) {
-                MeetingKeys.Key key = new MeetingKeys.Key(
-                        result.code(), keys.seed(), minutes, outcome.report().get(), null);
+                PlantedBug bug = outcome.report().get();
+                MeetingKeys.Key key = new MeetingKeys.Key(result.code(), keys.seed(), minutes, bug, null);
                 planted.add(key);
-                baselines.put(codeAndLab, key.bug().baseline());
+                baselines.put(codeAndLab, bug.baseline());
                 return key;
             } else if (!outcome.timedOut() && outcome.exitCode() != 0) {
-                return withoutBug(
-                        result,
-                        0,
-                        "the search has failed: "
-                                + outcome.messages().lines().findFirst().orElse("no message"));
+                String cause = outcome.messages().lines().findFirst().orElse("no message");
+                return withoutBug(result, 0, "the search has failed: " + cause);
             }
             remarks.addAll(outcome.messages().lines().toList());
         }
-        return withoutBug(
-                result,
-                minutes,
-                "no suitable bug was found in " + String.join(", ", steps) + " within " + minutes
-                        + " min each; a higher --time-limit searches again"
-                        + (remarks.isEmpty() ? "" : "; " + String.join("; ", remarks)));
+        return withoutBug(result, minutes, String.join("; ", remarks));
     }
 
     /** Steps with full marks come first, because the planted bug is then the only known one. */

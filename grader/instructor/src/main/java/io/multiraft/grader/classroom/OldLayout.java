@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multisets;
+import io.multiraft.grader.classroom.AssignmentFacts.UnownedFile;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
-import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.submission.UploadDetails;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -73,15 +73,12 @@ final class OldLayout {
         List<Attempt> attempts = results.keySet().stream()
                 .flatMap(name -> attemptsOf(name).stream())
                 .toList();
-        List<AssignmentFacts.UnownedFile> strays = new ArrayList<>();
+        List<UnownedFile> strays = new ArrayList<>();
         state.strays()
-                .forEach((download, names) -> names.stream()
-                        .filter(name -> !state.assigned().containsKey(name))
-                        .forEach(name -> strays.add(new AssignmentFacts.UnownedFile(download, name, ""))));
+                .forEach((download, names) -> names.forEach(name -> strays.add(new UnownedFile(download, name, ""))));
+        strays.removeIf(stray -> state.assigned().containsKey(stray.name()));
         // the newest of the rosters that fit the results best
-        Optional<Roster> roster = Stream.concat(
-                        folder.roster().stream(),
-                        Lists.reverse(JsonFiles.numbered(folder.replacedRosters(), Roster.class)).stream())
+        Optional<Roster> roster = Stream.concat(folder.roster().stream(), folder.replacedRosters().reversed().stream())
                 .min(Comparator.comparing(each -> otherTeams(each) + otherParticipants(each)));
         AssignmentFacts facts = new AssignmentFacts(
                 state.options(),
@@ -100,11 +97,10 @@ final class OldLayout {
     /** Fills the {@link CodeAndResults}, and returns the facts to store. No existing file changes, so it can be repeated. */
     GradedAssignment migrate() {
         GradedAssignment record = read();
-        new CodeAndResults(copies.folder()).addAll(store, record.facts().attempts());
-        record.facts()
-                .attempts()
-                .forEach(attempt ->
-                        copies.markAsCopyOf(attempt, attempt.origin().owners().get(0)));
+        new CodeAndResults(copies.folder()).addAll(store, record.facts());
+        for (Attempt attempt : record.facts().attempts()) {
+            copies.markAsCopyOf(attempt, attempt.origin().owners().get(0));
+        }
         return record;
     }
 
@@ -114,24 +110,19 @@ final class OldLayout {
 
     /** Without {@code state.json}, only the results tell the options. */
     private LabOptions mostFrequentOptions() {
-        return allResults()
-                .map(result -> Iterables.getLast(result.earlier(), result))
-                .filter(result -> result.settings() != null)
-                .map(result -> LabOptions.defaults(lab).with(result.settings()))
-                .collect(Collectors.groupingBy(Function.identity(), LinkedHashMap::new, Collectors.counting()))
-                .entrySet()
-                .stream()
-                .max(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey)
-                .orElse(LabOptions.defaults(lab));
+        LabOptions usual = LabOptions.defaults(LabDescription.named(lab).classSchedules());
+        List<LabOptions> all = allResults()
+                .map(result -> Iterables.getLast(result.earlier(), result).settings())
+                .filter(Objects::nonNull)
+                .map(usual::with)
+                .toList();
+        return Iterables.getFirst(Multisets.copyHighestCountFirst(ImmutableMultiset.copyOf(all)), usual);
     }
 
     private long otherTeams(Roster roster) {
-        Map<String, String> teams = new HashMap<>();
-        roster.teams()
-                .forEach((team, members) -> members.stream()
-                        .filter(member -> members.size() > 1)
-                        .forEach(member -> teams.put(member.key(), team)));
+        Map<String, List<Student>> members = roster.teams();
+        Map<String, String> teams =
+                Maps.filterValues(roster.teamsByKey(), team -> members.get(team).size() > 1);
         return allResults()
                 .filter(result -> !Objects.equals(arrival(result).team(), teams.get(result.submission())))
                 .count();
@@ -145,7 +136,7 @@ final class OldLayout {
                 .filter(result -> {
                     Label label = Label.inPath(arrival(result).file());
                     return label.platform() == Label.Platform.MOODLE
-                            && !label.account().equals(MoodleWorksheet.participant(students.get(result.submission())));
+                            && !label.isOfParticipant(students.get(result.submission()));
                 })
                 .count();
     }
@@ -190,11 +181,8 @@ final class OldLayout {
                     each.settings(),
                     each.regradeReason(),
                     Revision.nameOf(code + Json.toSingleLine(each.anonymous())));
-            if (each.status() == Status.CHANGED_GIVEN_CODE) {
-                revisions.add(Revision.of(code, each.settings(), null));
-            } else {
-                revisions.add(revision);
-            }
+            revisions.add(
+                    each.status() == Status.CHANGED_GIVEN_CODE ? Revision.of(code, each.settings(), null) : revision);
             store.addOld(revision, each.anonymous(), sources);
         }
         boolean isRejected = result.code() == null || history.get(0).status() == Status.CHANGED_GIVEN_CODE;
@@ -206,16 +194,8 @@ final class OldLayout {
     }
 
     private static Origin origin(String name, UploadDetails arrival, String code) {
-        return new Origin(
-                "",
-                Map.of(arrival.file(), Objects.toString(code, "")),
-                Ownership.NAME,
-                List.of(name),
-                null,
-                null,
-                null,
-                0,
-                null);
+        Map<String, String> files = Map.of(arrival.file(), Objects.toString(code, ""));
+        return new Origin("", files, Ownership.NAME, List.of(name), null, null, null, 0, null);
     }
 
     private UploadDetails arrival(SubmissionResult result) {
@@ -231,8 +211,7 @@ final class OldLayout {
         List<AssignedFile> all = new ArrayList<>();
         state.assigned().forEach((file, who) -> {
             List<String> graded = attempts.stream()
-                    .filter(attempt -> attempt.code() != null
-                            && AssignedFile.isSamePath(file, attempt.arrival().file()))
+                    .filter(attempt -> attempt.code() != null && AssignedFile.isSamePath(file, attempt.file()))
                     .map(Attempt::code)
                     .distinct()
                     .toList();

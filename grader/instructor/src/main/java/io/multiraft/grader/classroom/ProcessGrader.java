@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import com.google.common.hash.Hashing;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.grading.GradedWork;
@@ -13,107 +12,60 @@ import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.submission.Skeletons;
 import io.multiraft.grader.submission.StudentCode;
+import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Grades code with a {@link GradingProcess}, and turns every way in which that can end into a result. */
-public final class ProcessGrader implements CodeGrader {
-    private final Path home;
-    private final String lab;
-    private final GradedWork work;
-    private final String version;
-
-    /** {@code home} is the root of this repository. */
-    public ProcessGrader(Path home, String lab) {
-        this.home = home;
-        this.lab = lab;
-        work = GradedWork.of(home, lab);
-        version = Hashing.sha256()
-                .newHasher()
-                .putString(work.version(), StandardCharsets.UTF_8)
-                .putString(GraderVersion.current().withHiddenTests(), StandardCharsets.UTF_8)
-                .hash()
-                .toString()
+public record ProcessGrader(Path home, String lab, GradedWork work, String version) {
+    /** The grader of {@code lab}. {@code home} is the root of this repository. */
+    public static CodeGrader of(Path home, String lab) {
+        GradedWork work = GradedWork.of(home, lab);
+        String version = Revision.nameOf(
+                        work.version() + GraderVersion.current().withHiddenTests())
                 .substring(0, 16);
+        return new CodeGrader(
+                version,
+                Release.current(),
+                work.maxPoints(),
+                Scoring.of(work),
+                work.classSchedules(),
+                new CourseReview(home).warnings(),
+                work.catalogue().hiddenNames(),
+                new ProcessGrader(home, lab, work, version)::grade);
     }
 
-    @Override
-    public String version() {
-        return version;
-    }
-
-    @Override
-    public Release release() {
-        return Release.current();
-    }
-
-    @Override
-    public long maxPoints() {
-        return work.maxPoints();
-    }
-
-    @Override
-    public Scoring scoring() {
-        return Scoring.of(work);
-    }
-
-    @Override
-    public long defaultSchedules() {
-        return work.classSchedules();
-    }
-
-    @Override
-    public List<String> warnings() {
-        return new CourseReview(home).warnings();
-    }
-
-    @Override
-    public Set<String> hiddenTests() {
-        return work.catalogue().hiddenNames();
-    }
-
-    @Override
-    public SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
+    private SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
         Settings settings = options.settings(version);
         String hash = StudentCode.hash(code);
-        BiFunction<Status, Text, SubmissionResult> withoutPoints = (status, reason) -> SubmissionResult.withoutPoints(
-                lab,
-                status,
-                reason,
-                maxPoints(),
-                hash,
-                settings,
-                status == Status.TIMED_OUT ? options.timeLimitMinutes() : null);
+        BiFunction<Status, Text, SubmissionResult> withoutPoints = (status, reason) -> {
+            Integer limit = status == Status.TIMED_OUT ? options.timeLimitMinutes() : null;
+            return SubmissionResult.withoutPoints(lab, status, reason, work.maxPoints(), hash, settings, limit);
+        };
         GradingProcess.Outcome<SubmissionGrading.Result> outcome;
         try {
             outcome = new GradingProcess(home, Duration.ofMinutes(options.timeLimitMinutes()), sandbox)
-                    .grade(lab, code, settings);
+                    .grade(lab, code, settings, Language.ENGLISH, /* pages= */ null); // its messages are stored
         } catch (UncheckedIOException | InvalidPathException e) {
             return withoutPoints.apply(Status.ERROR, Text.of("feedback.reading-failed", e));
         }
         if (outcome.timedOut()) {
             return withoutPoints.apply(Status.TIMED_OUT, Text.of("feedback.time-limit-reached"));
         } else if (outcome.report().isEmpty()) {
+            String cause = outcome.messages().isEmpty() ? "; the machine may lack memory" : ": " + outcome.messages();
             return withoutPoints.apply(
-                    Status.ERROR,
-                    Text.verbatim("the grader ended with exit code " + outcome.exitCode()
-                            + (outcome.messages().isEmpty()
-                                    ? "; the machine may lack memory"
-                                    : ": " + outcome.messages())));
+                    Status.ERROR, Text.verbatim("the grader ended with exit code " + outcome.exitCode() + cause));
         }
-        String errors = outcome.report().get().compilerErrors();
+        SubmissionGrading.Result result = outcome.report().get();
+        String errors = result.compilerErrors();
         if (errors == null) {
-            return SubmissionResult.graded(
-                    lab, hash, settings, outcome.report().get().report());
+            return SubmissionResult.graded(lab, hash, settings, result.report());
         }
         String missing = work.tests().stream()
                 .map(TestCase::lab)

@@ -6,6 +6,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.AssignmentFacts.UnownedFile;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
@@ -14,7 +15,6 @@ import io.multiraft.grader.classroom.download.HandIn;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
-import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.submission.Commit;
@@ -25,14 +25,12 @@ import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Adds a download, which may be {@link DownloadContents#NONE}, to the facts of a lab. An attempt that is known keeps its place, its time and its regrades; only its
@@ -56,18 +54,11 @@ public final class Registration {
     private final Map<String, Student> students;
     private final Map<String, String> timesInRoster;
     private final boolean hasWorksheet;
-    private final List<AssignedFile> decided;
 
-    /** {@code lab} must have the roster with which {@code contents} was read, and {@code decided} are the owners named for it. */
+    /** {@code lab} must have the roster with which {@code contents} was read. */
     public Registration(
-            GradedAssignment lab,
-            DownloadContents contents,
-            List<AssignedFile> decided,
-            LabOptions options,
-            CodeGrader grader,
-            Scope scope) {
+            GradedAssignment lab, DownloadContents contents, LabOptions options, CodeGrader grader, Scope scope) {
         this.lab = lab;
-        this.decided = decided;
         this.scope = scope;
         this.contents = contents;
         this.options = options;
@@ -79,7 +70,7 @@ public final class Registration {
         hasWorksheet = lab.roster().flatMap(Roster::worksheet).isPresent();
         for (Attempt attempt : attempts) {
             attempt.graded()
-                    .filter(revision -> revision.why() == null && !lab.needsGrading(revision))
+                    .filter(revision -> revision.why() == null && lab.store().hasVerdict(revision))
                     .ifPresent(revision -> gradedByCode.put(revision.code(), attempt));
         }
     }
@@ -92,8 +83,7 @@ public final class Registration {
      */
     public GradedAssignment result(long downloadMillis, boolean concernsEverybody) {
         contents.groups().forEach(this::add);
-        Map<String, String> owned = new HashMap<>();
-        contents.handIns().forEach(handIn -> owned.putAll(handIn.origin().files()));
+        Map<String, String> owned = contents.ownedFiles();
         List<Attempt> absent =
                 attempts.stream().filter(attempt -> !present.contains(attempt)).toList();
         attempts.replaceAll(attempt ->
@@ -101,49 +91,43 @@ public final class Registration {
         if (concernsEverybody && contents.equals(DownloadContents.NONE)) {
             attempts.replaceAll(this::withTodaysRemarks);
         }
-        applySettings(concernsEverybody);
+        // all code is tested, also if it is stored with a rejection
+        attempts.replaceAll(attempt -> attempt.code() == null ? attempt : attempt.rejectedAs(null));
+        attempts.replaceAll(attempt -> withSettings(attempt, concernsEverybody));
         renewRejections();
         AssignmentFacts old = lab.facts();
-        List<AssignedFile> assignments = Stream.concat(
-                        old.assignments().stream().filter(each -> !decided.contains(each)), decided.stream())
-                .toList();
-        return lab.with(
-                new AssignmentFacts(
-                        options,
-                        old.roster(),
-                        old.ownsRoster(),
-                        attempts,
-                        assignments,
-                        strays(owned),
-                        Sets.union(old.hiddenTests(), grader.hiddenTests()),
-                        old.checksUploads(),
-                        old.choosesBest(),
-                        contents.equals(DownloadContents.NONE)
-                                ? old.imports()
-                                : Imports.united(old.imports(), imports(downloadMillis))),
-                contents.names());
+        boolean hasDownload = !contents.equals(DownloadContents.NONE);
+        AssignmentFacts facts = new AssignmentFacts(
+                options,
+                old.roster(),
+                old.ownsRoster(),
+                attempts,
+                AssignedFile.united(old.assignments(), contents.decided()),
+                hasDownload ? strays() : old.strays(),
+                Sets.union(old.hiddenTests(), grader.hiddenTests()),
+                old.checksUploads(),
+                old.choosesBest(),
+                hasDownload ? imports(old.imports(), downloadMillis) : old.imports());
+        return lab.with(facts, contents.names());
     }
 
-    private Imports imports(long downloadMillis) {
+    private Imports imports(Imports old, long downloadMillis) {
         // what the instructor imports now counts, even if its archive is older
-        long newest = Math.max(
-                downloadMillis,
-                lab.facts().imports() == null ? 0 : lab.facts().imports().lastMillis());
+        long newest = Math.max(downloadMillis, old == null ? 0 : old.lastMillis());
         Imports imports = new Imports(newest, new TreeMap<>(), new TreeMap<>());
-        contents.handIns()
-                .filter(this::isDatedByGit)
-                .forEach(handIn -> imports.commits()
-                        .put(handIn.arrival().file(), handIn.history().commits()));
+        for (HandIn handIn : contents.handIns().filter(this::isDatedByGit).toList()) {
+            imports.commits().put(handIn.arrival().file(), handIn.history().commits());
+        }
         contents.strays().stream()
                 .filter(DownloadContents.UnownedFile::isLeftOut)
                 .forEach(stray -> imports.commits().put(stray.name(), List.of()));
+        List<String> assigned = Lists.transform(contents.decided(), AssignedFile::file);
         for (DownloadContents.Group group : contents.groups()) {
-            if (hasWorksheet
-                    && decided.stream().anyMatch(file -> group.uploads().contains(file.file()))) {
+            if (hasWorksheet && !Collections.disjoint(assigned, group.uploads())) {
                 imports.confirmedTimes().putAll(Maps.filterKeys(timesInRoster, group.names()::contains));
             }
         }
-        return imports;
+        return Imports.united(old, imports);
     }
 
     /** Students can set the date of a commit, so a time in the roster comes first. */
@@ -165,10 +149,7 @@ public final class Registration {
             Attempt seen = attemptOf(handIn);
             List<Attempt> known = attempts.stream()
                     .filter(old -> old.isSameAs(seen)
-                            && (!present.contains(old)
-                                    || old.arrival()
-                                            .file()
-                                            .equals(seen.arrival().file())))
+                            && (!present.contains(old) || old.file().equals(seen.file())))
                     .toList();
             int place = known.isEmpty() || isRenewed(known.get(0), seen) ? -1 : placeOf(known);
             Attempt attempt = known.stream().reduce(seen, Registration::repeating);
@@ -204,10 +185,10 @@ public final class Registration {
         if (seen.origin().ownership() == Ownership.INSTRUCTOR && old.origin().ownership() == Ownership.ROSTER) {
             return true;
         }
-        return seen.arrival().time() == null
+        return seen.time() == null
                 && attempts.subList(attempts.indexOf(old) + 1, attempts.size()).stream()
                         .anyMatch(later -> later.origin().download().equals(contents.download())
-                                && later.arrival().file().equals(seen.arrival().file())
+                                && later.file().equals(seen.file())
                                 && later.sharesOwnerWith(seen)
                                 && !later.isSameAs(seen));
     }
@@ -215,7 +196,7 @@ public final class Registration {
     private static Attempt repeating(Attempt seen, Attempt old) {
         return new Attempt(
                 seen.origin().repeating(old.origin()),
-                seen.arrival().time() == null ? seen.arrival().at(old.arrival().time()) : seen.arrival(),
+                seen.time() == null ? seen.arrival().at(old.time()) : seen.arrival(),
                 rejectionOf(seen, old),
                 old.revisions().size() >= seen.revisions().size() ? old.revisions() : seen.revisions());
     }
@@ -238,11 +219,8 @@ public final class Registration {
                     : Status.ERROR;
             return new Attempt(handIn.origin(), arrival, rejection(status, handIn.problem()), List.of());
         }
-        Attempt attempt = new Attempt(
-                handIn.origin(),
-                arrival,
-                null,
-                List.of(Revision.of(handIn.code().hash(), settings, null)));
+        Revision revision = Revision.of(handIn.code().hash(), settings, null);
+        Attempt attempt = new Attempt(handIn.origin(), arrival, null, List.of(revision));
         return withStoredVerdict(attempt).orElse(attempt);
     }
 
@@ -251,19 +229,14 @@ public final class Registration {
      * grade. If there are several results, the student's own one stays.
      */
     private Optional<Attempt> withStoredVerdict(Attempt attempt) {
-        Optional<Attempt> shared = Optional.empty();
-        for (Attempt other : Lists.reverse(gradedByCode.get(attempt.code()))) {
-            if (!Collections.disjoint(lab.membersOf(other), lab.membersOf(attempt))) {
-                return Optional.of(attempt.with(other.revisions()));
-            } else if (other.revisions()
-                    .get(0)
-                    .settings()
-                    .withGrader(settings.grader())
-                    .equals(settings)) {
-                shared = Optional.of(attempt.with(other.revisions()));
-            }
-        }
-        return shared;
+        List<Attempt> same = gradedByCode.get(attempt.code());
+        return same.reversed().stream()
+                .filter(other -> !Collections.disjoint(lab.membersOf(other), lab.membersOf(attempt)))
+                .findFirst()
+                .or(() -> same.stream()
+                        .filter(other -> other.revisions().get(0).settings().hasOptionsOf(settings))
+                        .findFirst())
+                .map(other -> attempt.with(other.revisions()));
     }
 
     private SubmissionResult rejection(Status status, Text reason) {
@@ -275,17 +248,15 @@ public final class Registration {
         String owner = attempt.origin().owners().get(0);
         String time = timesInRoster.get(owner);
         if (time == null
-                || attempt.arrival().time() != null
-                || absent.stream()
-                        .anyMatch(other -> time.equals(other.arrival().time()) && other.sharesOwnerWith(attempt))) {
+                || attempt.time() != null
+                || absent.stream().anyMatch(other -> time.equals(other.time()) && other.sharesOwnerWith(attempt))) {
             return attempt;
         }
-        Label label = attempt.origin().label();
         boolean isDescribed = !hasWorksheet
-                || (label.platform() == Label.Platform.MOODLE
-                        && (attempt.origin().team() != null
-                                || label.account().equals(MoodleWorksheet.participant(students.get(owner)))));
-        return isDescribed ? attempt.at(time) : attempt;
+                || (attempt.origin().team() == null
+                        ? attempt.label().isOfParticipant(students.get(owner))
+                        : attempt.label().platform() == Label.Platform.MOODLE);
+        return isDescribed ? attempt.with(attempt.arrival().at(time)) : attempt;
     }
 
     /** Decides about a stored attempt that this download does not yield, although it may have its files. */
@@ -307,25 +278,20 @@ public final class Registration {
         boolean isReassigned = origin.commit() == null
                 ? owned.entrySet().containsAll(origin.files().entrySet())
                 : contents.handIns()
-                        .anyMatch(handIn ->
-                                handIn.arrival().file().equals(attempt.arrival().file())
-                                        && !handIn.origin().owners().equals(origin.owners()));
+                        .anyMatch(handIn -> handIn.arrival().file().equals(attempt.file())
+                                && !handIn.origin().owners().equals(origin.owners()));
         return isNobodysNow || isReassigned ? attempt.with(origin.ownedBy(origin.ownership(), List.of())) : attempt;
     }
 
     /** What was graded before there was a roster goes to those who own a file of its name now. */
     private Attempt adopted(Attempt attempt) {
-        List<DownloadContents.Group> owners = contents.groups().stream()
-                .filter(group -> group.uploads().stream()
-                        .anyMatch(upload -> ("/" + upload + "/")
-                                .contains("/" + attempt.arrival().file() + "/")))
+        String part = "/" + attempt.file() + "/";
+        List<List<String>> owners = contents.groups().stream()
+                .filter(group -> group.uploads().stream().anyMatch(upload -> ("/" + upload + "/").contains(part)))
+                .map(DownloadContents.Group::names)
                 .toList();
-        return owners.isEmpty()
-                ? attempt
-                : attempt.with(attempt.origin()
-                        .ownedBy(
-                                Ownership.NAME,
-                                owners.size() == 1 ? owners.get(0).names() : List.of()));
+        List<String> names = owners.size() == 1 ? owners.get(0) : List.of();
+        return owners.isEmpty() ? attempt : attempt.with(attempt.origin().ownedBy(Ownership.NAME, names));
     }
 
     /** Some remarks depend on the course, for example that a step does not count. Reading a download also renews them. */
@@ -340,29 +306,17 @@ public final class Registration {
             return attempt;
         }
         List<Text> remarks = scope.renewed(old.translatableRemarks(), code);
-        return new Attempt(
-                attempt.origin(),
-                UploadDetails.of(old.file(), old.time(), old.markedLate(), old.team(), remarks),
-                attempt.rejection(),
-                attempt.revisions());
+        return attempt.with(UploadDetails.of(old.file(), old.time(), old.markedLate(), old.team(), remarks));
     }
 
     /** Today's settings and grader apply to what has no result. They replace a result only if the instructor asks for it. */
-    private void applySettings(boolean concernsEverybody) {
-        // all code is tested, also if it is stored with a rejection
-        attempts.replaceAll(attempt -> attempt.code() != null
-                ? new Attempt(attempt.origin(), attempt.arrival(), null, attempt.revisions())
-                : attempt);
-        attempts.replaceAll(attempt -> withSettings(attempt, concernsEverybody));
-    }
-
     private Attempt withSettings(Attempt attempt, boolean concernsEverybody) {
         Revision revision = attempt.graded().orElse(null);
         if (revision == null) {
             return attempt;
         } else if (concernsEverybody) {
             return attempt.with(settings);
-        } else if (!lab.needsGrading(revision)) {
+        } else if (lab.store().hasVerdict(revision)) {
             return attempt;
         } else if (revision.why() != null) { // a regrade may have options of its own
             return attempt.with(revision.settings().withGrader(settings.grader()));
@@ -378,33 +332,24 @@ public final class Registration {
         if (hasOtherMaximum) {
             return;
         }
-        attempts.replaceAll(
-                attempt -> attempt.rejection() == null || attempt.rejection().max() == grader.maxPoints()
-                        ? attempt
-                        : new Attempt(
-                                attempt.origin(),
-                                attempt.arrival(),
-                                rejection(
-                                        attempt.rejection().status(),
-                                        attempt.rejection().translatableReason()),
-                                attempt.revisions()));
+        attempts.replaceAll(attempt -> {
+            SubmissionResult old = attempt.rejection();
+            return old == null || old.max() == grader.maxPoints()
+                    ? attempt
+                    : attempt.rejectedAs(rejection(old.status(), old.translatableReason()));
+        });
     }
 
-    private List<AssignmentFacts.UnownedFile> strays(Map<String, String> owned) {
-        if (contents.equals(DownloadContents.NONE)) {
-            return lab.facts().strays();
-        }
-        Map<String, String> seen = new HashMap<>(owned);
-        contents.strays().forEach(stray -> seen.put(stray.name(), stray.fingerprint()));
-        return Stream.concat(
-                        lab.facts().strays().stream()
-                                .filter(old -> !AssignedFile.isSamePath(old.download(), contents.download()))
-                                .filter(old -> !(seen.containsKey(old.name())
-                                        && List.of("", seen.get(old.name())).contains(old.fingerprint()))),
-                        contents.strays().stream()
-                                .filter(DownloadContents.UnownedFile::needsAttention)
-                                .map(stray -> new AssignmentFacts.UnownedFile(
-                                        contents.download(), stray.name(), stray.fingerprint())))
-                .toList();
+    /** The files without an owner: those of this download, and those of others that it does not have. */
+    private List<UnownedFile> strays() {
+        Map<String, String> seen = contents.allFiles();
+        List<UnownedFile> strays = new ArrayList<>(lab.facts().strays());
+        strays.removeIf(old -> AssignedFile.isSamePath(old.download(), contents.download())
+                || (seen.containsKey(old.name())
+                        && List.of("", seen.get(old.name())).contains(old.fingerprint())));
+        contents.strays().stream()
+                .filter(DownloadContents.UnownedFile::needsAttention)
+                .forEach(stray -> strays.add(new UnownedFile(contents.download(), stray.name(), stray.fingerprint())));
+        return strays;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
@@ -15,12 +16,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -40,6 +39,7 @@ import java.util.stream.Stream;
  *                    the {@link CodeAndResults}
  * lab1/returned      the grades that commands have written to files, and the cells of the last gradebook
  * lab1/hunt          the {@link Meetings} and their marks
+ * lab1/diagrams      the {@link FailureDiagrams}
  * lab1/results, sources, replaced, copied
  *                    the {@link WorkingCopies}
  * </pre>
@@ -54,6 +54,7 @@ public record ResultFolder(Path root) {
 
     private static final String ORDER = "assignments.json";
     private static final String INPUTS = "inputs.json";
+    private static final String REPLACED_ROSTERS = "replaced-rosters";
 
     /** The submissions for a lab, and the name of the folder or archive of each. */
     record ClassList(List<String> submissions, Map<String, String> files) {
@@ -67,11 +68,6 @@ public record ResultFolder(Path root) {
         return root.resolve(RULES);
     }
 
-    /** The folder for the diagrams of failures in {@code lab}. */
-    public Path diagrams(String lab) {
-        return root.resolve(lab).resolve("diagrams");
-    }
-
     /** The files in which people and scripts find the result and the code of each student. */
     public WorkingCopies copies(String lab) {
         return new WorkingCopies(root.resolve(lab));
@@ -80,40 +76,26 @@ public record ResultFolder(Path root) {
     /** What identifies the folder or archive {@code download}, also after the course has moved to another place. */
     public String nameOf(Path download) {
         Path path = download.toAbsolutePath().normalize();
-        Path course = root.toAbsolutePath().resolve("..").normalize();
-        return path.startsWith(course) && !path.equals(course)
-                ? FileAccess.relativePath(course, path)
+        return path.startsWith(course()) && !path.equals(course())
+                ? FileAccess.relativePath(course(), path)
                 : path.toString().replace('\\', '/');
+    }
+
+    private Path course() {
+        return root.toAbsolutePath().resolve("..").normalize();
     }
 
     /** The command {@code ./lab class} with these {@code words}, for this folder. */
     public String command(String words) {
         return "./lab class " + words
-                + (root.equals(Path.of(LabHome.CLASS_RESULTS)) ? "" : " --results " + quoted(root));
-    }
-
-    /**
-     * The command that grades all stored code of {@code lab} with today's settings. No printed command names the path of a
-     * download, because the instructor may have saved that of another assignment there by the time it is run.
-     */
-    public String commandToGradeAgain(String lab) {
-        return command("grade " + lab + " --change-settings");
-    }
-
-    /** The same, with a placeholder that the instructor has to replace by the download. */
-    public String commandToGradeDownloadAgain(String lab) {
-        return command("grade " + lab + " DOWNLOAD --change-settings");
-    }
-
-    private static String quoted(Path path) {
-        return ShellWords.quoted(path.toString());
+                + (root.equals(Path.of(LabHome.CLASS_RESULTS))
+                        ? ""
+                        : " --results " + ShellWords.quoted(root.toString()));
     }
 
     /** Reads the facts, also from the {@link OldLayout}, without changing the folder. */
     public Semester read() {
-        SortedMap<String, GradedAssignment> labs = new TreeMap<>();
-        labs().forEach(lab -> labs.put(lab, read(lab)));
-        return new Semester(roster(), labs, order());
+        return new Semester(roster(), new TreeMap<>(Maps.toMap(labs(), this::read)), namesIn(ORDER));
     }
 
     /**
@@ -131,7 +113,7 @@ public record ResultFolder(Path root) {
     }
 
     private GradedAssignment read(String lab) {
-        Set<String> listed = new HashSet<>(classList(lab).submissions());
+        Set<String> listed = Set.copyOf(classList(lab).submissions());
         return JsonFiles.read(factsFile(lab), AssignmentFacts.class)
                 .map(facts -> new GradedAssignment(
                         lab, facts, new CodeAndResults(root.resolve(lab)), name -> !listed.contains(name)))
@@ -143,10 +125,8 @@ public record ResultFolder(Path root) {
         if (semester.labs().containsKey(lab)) {
             return semester.lab(lab);
         }
-        LabOptions last = semester.labs().isEmpty()
-                ? LabOptions.defaults(schedules)
-                : semester.lab(semester.labs().lastKey()).facts().options();
-        LabOptions options = last.inheritedWith(schedules);
+        LabOptions options =
+                semester.lastOptions().orElse(LabOptions.defaults(schedules)).inheritedWith(schedules);
         return new GradedAssignment(
                 lab, AssignmentFacts.of(options), new CodeAndResults(root.resolve(lab)), name -> false);
     }
@@ -207,27 +187,25 @@ public record ResultFolder(Path root) {
 
     /** The files and folders from which grades are computed. Some may not exist. */
     public List<Path> ownFiles() {
-        return Stream.concat(Stream.of(RULES, ORDER, INPUTS, "roster.json", "replaced-rosters"), labs().stream())
+        return Stream.concat(Stream.of(RULES, ORDER, INPUTS, "roster.json", REPLACED_ROSTERS), labs().stream())
                 .map(root::resolve)
                 .toList();
     }
 
     /** The files and folders outside of this one that gradings have read. */
     public List<Path> inputs() {
-        return inputNames().stream()
-                .map(root.toAbsolutePath().resolve("..").normalize()::resolve)
-                .toList();
+        return namesIn(INPUTS).stream().map(course()::resolve).toList();
     }
 
-    private List<String> inputNames() {
-        return JsonFiles.read(root.resolve(INPUTS), String[].class)
+    private List<String> namesIn(String file) {
+        return JsonFiles.read(root.resolve(file), String[].class)
                 .map(Arrays::asList)
                 .orElse(List.of());
     }
 
     /** Adds to the {@link #inputs}. */
     public void addInputs(List<Path> files) {
-        Set<String> names = new TreeSet<>(inputNames());
+        Set<String> names = new TreeSet<>(namesIn(INPUTS));
         files.stream()
                 .filter(file -> Files.isRegularFile(file) || Files.isDirectory(file))
                 .map(this::nameOf)
@@ -276,8 +254,8 @@ public record ResultFolder(Path root) {
     public void writeRoster(Roster roster) {
         Optional<Roster> earlier = roster();
         if (!earlier.equals(Optional.of(roster))) {
-            earlier.ifPresent(old ->
-                    JsonFiles.write(replacedRosters().resolve(JsonFiles.nextNumber(replacedRosters()) + ".json"), old));
+            Path replaced = root.resolve(REPLACED_ROSTERS);
+            earlier.ifPresent(old -> JsonFiles.write(replaced.resolve(JsonFiles.nextNumber(replaced) + ".json"), old));
             JsonFiles.write(root.resolve("roster.json"), roster);
         }
     }
@@ -289,15 +267,10 @@ public record ResultFolder(Path root) {
         }
     }
 
-    private List<String> order() {
-        return JsonFiles.read(root.resolve(ORDER), String[].class)
-                .map(Arrays::asList)
-                .orElse(List.of());
-    }
-
     /** The assignments that rules may name besides the labs: those of {@code course}, and all that this folder knows. */
     public List<String> assignmentNames(Course course) {
-        return Stream.of(course.namesInFile(), order(), order().isEmpty() ? List.<String>of() : labs())
+        List<String> order = namesIn(ORDER);
+        return Stream.of(course.namesInFile(), order, order.isEmpty() ? List.<String>of() : labs())
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
@@ -307,8 +280,8 @@ public record ResultFolder(Path root) {
         return JsonFiles.read(root.resolve("roster.json"), Roster.class);
     }
 
-    Path replacedRosters() {
-        return root.resolve("replaced-rosters");
+    List<Roster> replacedRosters() {
+        return JsonFiles.numbered(root.resolve(REPLACED_ROSTERS), Roster.class);
     }
 
     List<String> labs() {

@@ -2,65 +2,59 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Unites the facts of several folders. Where they contradict each other, those of the target stay. */
 public final class ResultMerge {
     private final ResultFolder target;
-    private final Set<String> conflicts = new TreeSet<>();
-    private final List<String> otherOptions = new ArrayList<>();
+    private final Set<String> differences = new TreeSet<>();
 
     /** Use it within {@link ResultFolder#update} of {@code target}. */
     public ResultMerge(ResultFolder target) {
         this.target = target;
     }
 
-    /** The submissions about which the folders disagree, for example {@code lab1: alice}. */
-    public Set<String> conflicts() {
-        return conflicts;
-    }
-
-    /** What differs between folders that should have been graded alike, one line each. */
-    public List<String> otherOptions() {
-        return otherOptions;
+    /** One line for each submission about which the folders disagree, and for each setting that differs between them. */
+    public Set<String> differences() {
+        return differences;
     }
 
     /** The facts {@code stored} together with {@code theirs} from {@code source}. Only code and results are copied yet. */
-    public Semester united(Semester stored, ResultFolder source, Semester theirs) {
+    private Semester united(Semester stored, ResultFolder source, Semester theirs) {
         Semester ours = stored.order().containsAll(theirs.order()) ? stored : stored.inOrder(theirs.order());
         boolean hasLaterLab = ours.labs().isEmpty()
                 || ours.isBefore(ours.labs().lastKey(), theirs.labs().lastKey());
-        Optional<Roster> roster = theirs.roster()
-                .map(other -> ours.roster()
-                        .map(own -> hasLaterLab ? other.including(own) : own)
-                        .orElse(other))
-                .or(ours::roster);
+        Optional<Roster> later = theirs.roster().filter(_ -> hasLaterLab);
+        Optional<Roster> roster = ours.roster()
+                .map(own -> later.map(other -> other.including(own)).orElse(own))
+                .or(theirs::roster);
         Semester all = new Semester(roster, ours.labs(), ours.order());
         for (GradedAssignment lab : theirs.labs().values()) {
             GradedAssignment own =
-                    target.labOrNew(ours, lab.name(), lab.facts().options().schedules());
+                    target.labOrNew(ours, lab.name(), lab.options().schedules());
             List<Attempt> attempts = lab.facts().attempts().stream()
-                    .filter(attempt -> attempt.origin().owners().isEmpty()
-                            || !Collections.disjoint(lab.membersOf(attempt), lab.submissions()))
+                    .filter(attempt -> attempt.origin().owners().isEmpty() || lab.isOfClass(attempt))
                     .toList();
             target.createFolderOf(lab.name());
-            own.store().addAll(lab.store(), lab.facts().attempts());
+            own.store().addAll(lab.store(), lab.facts());
             if (ours.labs().containsKey(lab.name())) {
                 compareOptions(source, own, lab);
                 all = all.with(own.with(united(own.facts(), lab.facts(), united(own, lab.store(), attempts))));
@@ -71,44 +65,41 @@ public final class ResultMerge {
         return all;
     }
 
-    /** Stores the {@link #united} facts, and the rules, the hunts and the records of the {@code sources}. */
-    public void store(Semester united, Map<ResultFolder, Semester> sources) {
+    /** Adds the facts of the {@code sources} to those {@code stored}, and copies their rules, hunts and records. */
+    public void add(Semester stored, Map<ResultFolder, Semester> sources) {
+        Semester united = stored;
+        for (var source : sources.entrySet()) {
+            united = united(united, source.getKey(), source.getValue());
+        }
         target.writeOrder(united);
         united.roster().ifPresent(target::writeRoster);
-        sources.forEach((source, theirs) -> {
-            addRules(source);
+        sources.keySet().forEach(this::addRules);
+        for (Semester theirs : sources.values()) {
             for (GradedAssignment lab : theirs.labs().values()) {
-                addHunts(lab, united.lab(lab.name()));
-                addRecords(lab, united.lab(lab.name()));
-                target.write(united.lab(lab.name()));
+                GradedAssignment own = united.lab(lab.name());
+                // class hunt restores the folders of the students from the keys
+                addMissingFiles(new MeetingKeys(lab).folder(), new MeetingKeys(own).folder());
+                addSheets(lab.marks(), own.marks().folder());
+                addMissingFiles(lab.store().recordFolder(), own.store().recordFolder());
+                target.write(own);
             }
-        });
+        }
     }
 
-    /** Copies the files that say what was returned, unless the target has its own. */
-    private static void addRecords(GradedAssignment source, GradedAssignment own) {
-        SortedMap<String, byte[]> records = FileAccess.readAll(source.store().recordFolder());
-        records.keySet()
-                .removeIf(name -> Files.exists(own.store().recordFolder().resolve(name)));
-        FileAccess.writeAll(own.store().recordFolder(), records);
+    /** Copies the files of {@code source}, unless the folder {@code own} has its own. */
+    private static void addMissingFiles(Path source, Path own) {
+        FileAccess.writeAll(own, Maps.filterKeys(FileAccess.readAll(source), name -> !Files.exists(own.resolve(name))));
     }
 
-    /** Copies the keys, from which {@code class hunt} restores the folders, and each sheet that the target lacks. */
-    private static void addHunts(GradedAssignment source, GradedAssignment own) {
-        Path folder = own.store().huntFolder();
-        Path keys = new MeetingKeys(own).folder();
-        SortedMap<String, byte[]> theirKeys = FileAccess.readAll(new MeetingKeys(source).folder());
-        theirKeys.keySet().removeIf(name -> Files.exists(keys.resolve(name)));
-        FileAccess.writeAll(keys, theirKeys);
-        for (Path sheet : source.marks().files()) {
+    /** Copies each sheet that {@code folder} lacks, with another name if its own is taken. */
+    private static void addSheets(MarkSheets source, Path folder) {
+        for (Path sheet : source.files()) {
             byte[] content = FileAccess.readBytes(sheet);
-            String name = sheet.getFileName().toString();
-            Path place = folder.resolve(source.store().huntFolder().relativize(sheet));
-            while (Files.exists(place.resolveSibling(name))
-                    && !Arrays.equals(content, FileAccess.readBytes(place.resolveSibling(name)))) {
-                name = name.replaceFirst("(?=\\.)|$", "_");
+            Path place = folder.resolve(source.folder().relativize(sheet));
+            while (Files.exists(place) && !Arrays.equals(content, FileAccess.readBytes(place))) {
+                place = place.resolveSibling(place.getFileName().toString().replaceFirst("(?=\\.)|$", "_"));
             }
-            FileAccess.write(place.resolveSibling(name), content);
+            FileAccess.write(place, content);
         }
     }
 
@@ -118,31 +109,26 @@ public final class ResultMerge {
             if (!Files.exists(target.rulesFile())) {
                 FileAccess.write(target.rulesFile(), rules);
             } else if (!Arrays.equals(rules, FileAccess.readBytes(target.rulesFile()))) {
-                otherOptions.add(source.root() + " has another " + ResultFolder.RULES);
+                addOtherSettings(source, " has another " + ResultFolder.RULES);
             }
         }
     }
 
     private void compareOptions(ResultFolder source, GradedAssignment ours, GradedAssignment theirs) {
-        List<String> options =
-                theirs.facts().options().differencesTo(ours.facts().options());
+        List<String> options = theirs.options().differencesTo(ours.options());
         if (!options.isEmpty()) {
-            otherOptions.add(source.root() + " has graded " + ours.name() + " with " + String.join(" and ", options));
+            addOtherSettings(source, " has graded " + ours.name() + " with " + String.join(" and ", options));
         }
         if (ours.roster().isPresent()
                 && theirs.roster().isPresent()
                 && !ours.roster().equals(theirs.roster())) {
-            otherOptions.add(source.root() + " has another roster for " + ours.name());
+            addOtherSettings(source, " has another roster for " + ours.name());
         }
     }
 
     private static AssignmentFacts united(AssignmentFacts ours, AssignmentFacts theirs, List<Attempt> attempts) {
         AssignmentFacts withRoster = ours.roster() == null ? theirs : ours;
-        List<AssignedFile> assignments = Stream.concat(
-                        theirs.assignments().stream()
-                                .filter(each -> !ours.assignments().contains(each)),
-                        ours.assignments().stream())
-                .toList();
+        List<AssignedFile> assignments = AssignedFile.united(theirs.assignments(), ours.assignments());
         List<AssignmentFacts.UnownedFile> strays = Stream.concat(ours.strays().stream(), theirs.strays().stream())
                 .distinct()
                 .filter(stray -> assignments.stream()
@@ -187,22 +173,15 @@ public final class ResultMerge {
             all.add(place < 0 ? all.size() : place, attempt);
         }
         // one folder may have read what the other has only listed
-        return all.stream()
-                .filter(attempt -> !attempt.isUnread()
-                        || all.stream()
-                                .noneMatch(other -> !other.isUnread()
-                                        && other.sharesOwnerWith(attempt)
-                                        && other.arrival()
-                                                .file()
-                                                .equals(attempt.arrival().file())))
-                .toList();
+        ListMultimap<String, Attempt> read =
+                Multimaps.index(Iterables.filter(all, each -> !each.isUnread()), Attempt::file);
+        all.removeIf(each -> each.isUnread() && read.get(each.file()).stream().anyMatch(each::sharesOwnerWith));
+        return all;
     }
 
     private static boolean areUnordered(Attempt first, Attempt second) {
         return first.sharesOwnerWith(second)
-                && first.code() != null
-                && second.code() != null
-                && !first.code().equals(second.code())
+                && AttemptOrder.differ(first.code(), second.code())
                 && !AttemptOrder.isKnown(first, second)
                 && !AttemptOrder.hasOlderFiles(first, second)
                 && !AttemptOrder.hasOlderFiles(second, first);
@@ -217,9 +196,7 @@ public final class ResultMerge {
                 && ours.origin().ownership() != Ownership.INSTRUCTOR;
         return new Attempt(
                 isDecidedThere ? theirs.origin() : ours.origin(),
-                ours.arrival().time() == null
-                        ? ours.arrival().at(theirs.arrival().time())
-                        : ours.arrival(),
+                ours.time() == null ? ours.arrival().at(theirs.time()) : ours.arrival(),
                 theirs.code() != null && theirs.rejection() == null ? null : ours.rejection(),
                 ours.code() == null ? List.of() : revisions(lab, source, ours, theirs));
     }
@@ -234,8 +211,7 @@ public final class ResultMerge {
             return (own.settings().equals(other.settings()) ? theirs : theirs.with(own.settings())).revisions();
         } else if (ours.revisions().size() == common && source.hasVerdict(other)) {
             if (!lab.store().hasVerdict(own)) { // each machine may have built its own grader
-                return (other.settings().withGrader(own.settings().grader()).equals(own.settings()) ? theirs : ours)
-                        .revisions();
+                return (other.settings().hasOptionsOf(own.settings()) ? theirs : ours).revisions();
             } else if (lab.store().result(own).orElseThrow().score()
                     != source.result(other).orElseThrow().score()) {
                 addConflict(lab, ours);
@@ -245,6 +221,11 @@ public final class ResultMerge {
     }
 
     private void addConflict(GradedAssignment lab, Attempt attempt) {
-        lab.membersOf(attempt).forEach(name -> conflicts.add(lab.name() + ": " + name));
+        String line = "different results, the first one was kept: " + lab.name() + ": ";
+        lab.membersOf(attempt).forEach(name -> differences.add(line + name));
+    }
+
+    private void addOtherSettings(ResultFolder source, String what) {
+        differences.add("different settings, the first ones were kept: " + source.root() + what);
     }
 }

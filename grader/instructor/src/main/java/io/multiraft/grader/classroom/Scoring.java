@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.grading.GradedWork;
@@ -42,16 +41,12 @@ public record Scoring(SortedMap<String, Part> parts) {
     /** How {@code work} is scored today. */
     public static Scoring of(GradedWork work) {
         SortedMap<String, Part> parts = new TreeMap<>();
-        ListMultimap<String, TestCase> byStep = Multimaps.index(work.tests(), TestCase::step);
-        for (String step : byStep.keySet()) {
-            long points = 0;
+        Multimaps.index(work.tests(), TestCase::step).asMap().forEach((step, tests) -> {
             SortedMap<String, Integer> details = new TreeMap<>();
-            for (TestCase test : byStep.get(step)) {
-                points += test.points();
-                details.put(test.name(), test.points());
-            }
+            tests.forEach(test -> details.put(test.name(), test.points()));
+            long points = tests.stream().mapToLong(TestCase::points).sum();
             parts.put(step, Part.of(points, work.catalogue().course().isBonus(step), details.toString()));
-        }
+        });
         for (Puzzle puzzle : work.puzzles().selected()) {
             String details = puzzle.scoring().maxActions().orElse(0) + " " + puzzle.harm() + " "
                     + puzzle.setup().text();
@@ -60,10 +55,10 @@ public record Scoring(SortedMap<String, Part> parts) {
         return new Scoring(parts);
     }
 
-    /** As much as {@code report} tells. */
-    static Scoring of(GradeReport report) {
+    /** As much as the report of {@code result} tells. */
+    static Scoring of(SubmissionResult result) {
         SortedMap<String, Part> parts = new TreeMap<>();
-        for (GradeReport.Step step : report.allSteps().toList()) {
+        for (GradeReport.Step step : result.steps().toList()) {
             if (PuzzleGrading.namesOnlyPuzzles(step.step())) {
                 for (GradeReport.Test puzzle : step.tests()) {
                     parts.put(puzzle.title(), new Part(puzzle.points(), puzzle.bonus(), null));

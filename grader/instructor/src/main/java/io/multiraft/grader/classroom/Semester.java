@@ -5,14 +5,15 @@ import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.run.TestCatalogue;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +40,11 @@ public record Semester(Optional<Roster> roster, SortedMap<String, GradedAssignme
     /** Whether the assignment {@code first} is due before {@code second}. */
     public boolean isBefore(String first, String second) {
         return labs.comparator().compare(first, second) < 0;
+    }
+
+    /** The options of the last assignment, from which a new one inherits its secret. */
+    public Optional<LabOptions> lastOptions() {
+        return Optional.ofNullable(labs.lastEntry()).map(last -> last.getValue().options());
     }
 
     /** The earliest of the assignments {@code names}, and all later ones. Their grades depend on it through the free days. */
@@ -80,11 +86,9 @@ public record Semester(Optional<Roster> roster, SortedMap<String, GradedAssignme
 
     /** A newly read list for {@code lab}, in which all who were ever in the class have their keys. */
     public Roster recognised(Roster read, String lab) {
-        return rosterOf(lab)
-                .map(own -> labs.containsKey(lab) && labs.get(lab).roster().isEmpty() ? roster.orElseThrow() : own)
-                .map(own -> labs.values().stream()
-                        .flatMap(each -> each.roster().stream())
-                        .reduce(own, Roster::including))
+        boolean hadNone = labs.containsKey(lab) && labs.get(lab).roster().isEmpty();
+        return (hadNone ? roster : rosterOf(lab))
+                .map(own -> allRosters().reduce(own, Roster::including))
                 .map(read::replacing)
                 .orElse(read);
     }
@@ -115,10 +119,10 @@ public record Semester(Optional<Roster> roster, SortedMap<String, GradedAssignme
         return name.replaceFirst(MarkSheets.SUFFIX + "$", "");
     }
 
-    /** The names of all tests that were hidden in any grading. */
-    public Set<String> hiddenTests() {
-        return labs.values().stream()
-                .flatMap(lab -> lab.facts().hiddenTests().stream())
-                .collect(Collectors.toSet());
+    /** The names of the tests that students must not see: those that are hidden {@code today}, or were in any grading. */
+    public Set<String> hiddenTests(TestCatalogue today) {
+        Set<String> names = new HashSet<>(today.hiddenNames());
+        labs.values().forEach(lab -> names.addAll(lab.facts().hiddenTests()));
+        return names;
     }
 }

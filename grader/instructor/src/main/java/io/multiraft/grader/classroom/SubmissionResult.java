@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The result of one submission, which is stored as JSON. Unless the grader fails or the time limit is reached, the
@@ -100,6 +101,11 @@ public record SubmissionResult(
         public Settings withGrader(String version) {
             return new Settings(seed, isolated, schedules, version);
         }
+
+        /** Whether {@code other} differs at most in the version of the grader. */
+        boolean hasOptionsOf(Settings other) {
+            return seed == other.seed && isolated == other.isolated && schedules == other.schedules;
+        }
     }
 
     /** The result of a submission for which the grader has written {@code report}. */
@@ -123,13 +129,7 @@ public record SubmissionResult(
 
     /** A result without points and without a report, of nobody in particular. */
     static SubmissionResult withoutPoints(
-            String lab,
-            Status status,
-            Text reason,
-            long max,
-            String code,
-            Settings settings,
-            Integer timeLimitMinutes) {
+            String lab, Status status, Text reason, long max, String code, Settings settings, Integer limitMinutes) {
         return new SubmissionResult(
                 lab,
                 ANYBODY,
@@ -143,7 +143,7 @@ public record SubmissionResult(
                 null,
                 List.of(),
                 null,
-                timeLimitMinutes,
+                limitMinutes,
                 new StoredText(reason));
     }
 
@@ -187,15 +187,17 @@ public record SubmissionResult(
 
     /** Whether the grader has run on code and has come to a verdict, which other settings could change. */
     public boolean dependsOnSettings() {
-        return code != null
-                && isVerdict()
-                && EnumSet.of(Status.GRADED, Status.DOES_NOT_COMPILE, Status.MISSING_FILES)
-                        .contains(status);
+        return code != null && isVerdict() && status != Status.EMPTY && status != Status.UNREADABLE;
     }
 
     /** Whether this is a verdict for which the grader, the tests or their points were not those of {@code version}. */
     public boolean isOfAnotherGrader(String version) {
         return dependsOnSettings() && settings != null && !version.equals(settings.grader());
+    }
+
+    /** Whether this is a verdict that a grading with the settings {@code today} would replace. */
+    public boolean wouldBeReplacedBy(Settings today) {
+        return dependsOnSettings() && !today.equals(settings);
     }
 
     /** The reason, which can be shown in any language. */
@@ -205,17 +207,33 @@ public record SubmissionResult(
 
     /** The points in one line; if the submission was not graded, also the reason. */
     public String summary() {
-        return (isVerdict() ? score + "/" + max : Text.english("feedback.open"))
-                + (status == Status.GRADED
-                        ? ""
-                        : "  "
-                                + UntrustedText.printable(
-                                        reason.lines().findFirst().orElse("")));
+        String points = isVerdict() ? score + "/" + max : Text.english("feedback.open");
+        return status == Status.GRADED
+                ? points
+                : points + "  "
+                        + UntrustedText.printable(reason.lines().findFirst().orElse(""));
     }
 
     /** The {@link #summary}, and whether some of the points were earned on the reference's lower layers. */
     public String summaryWithLayers() {
         return summary()
                 + FallbackNotes.remarkOn(this).map(remark -> "  " + remark).orElse("");
+    }
+
+    /** The steps in the report; none if there is no report. */
+    public Stream<GradeReport.Step> steps() {
+        return report == null ? Stream.empty() : report.allSteps();
+    }
+
+    /** The tests of all {@link #steps}. */
+    public Stream<GradeReport.Test> tests() {
+        return steps().flatMap(step -> step.tests().stream());
+    }
+
+    /** The status in tables. An upload that cannot be read also has the reason. */
+    public Text describeStatus() {
+        return status == Status.UNREADABLE
+                ? Text.of("feedback.status-with-reason", status.description(), translatableReason())
+                : status.description();
     }
 }

@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.submission.StudentCode;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +40,22 @@ public record WorkingCopies(Path folder) {
         return JsonFiles.numbered(replacedFolder(submission), SubmissionResult.class);
     }
 
+    /** Tells a student how many tests that {@code result} has not passed had passed with another version of the grader, if any. */
+    public Optional<Text> noteOnUpdate(SubmissionResult result) {
+        Set<String> passedBefore = Stream.concat(result.earlier().stream(), replaced(result.submission()).stream())
+                .filter(old -> result.status() == Status.GRADED && Objects.equals(result.code(), old.code()))
+                .filter(old -> old.report() != null
+                        && old.isOfAnotherGrader(result.settings().grader()))
+                .flatMap(SubmissionResult::tests)
+                .filter(test -> test.status() == GradeReport.Status.PASSED)
+                .map(GradeReport.Test::name)
+                .collect(Collectors.toSet());
+        long count = result.tests()
+                .filter(test -> test.status() != GradeReport.Status.PASSED && passedBefore.contains(test.name()))
+                .count();
+        return count == 0 ? Optional.empty() : Optional.of(Text.of("feedback.passed-with-other-grader", count));
+    }
+
     /** The folder with the code of {@code submission}. */
     public Path sources(String submission) {
         return folder.resolve("sources").resolve(submission);
@@ -53,8 +75,8 @@ public record WorkingCopies(Path folder) {
     }
 
     /** Brings the copies of a whole lab up to date. */
-    public void update(Map<String, Choice> choices, CodeAndResults store) {
-        choices.values().forEach(choice -> update(choice, store));
+    public void update(Map<String, Choice> choices) {
+        choices.values().forEach(this::update);
         FileAccess.filesIn(folder.resolve("results")).stream()
                 .map(file -> file.getFileName().toString())
                 .filter(name -> name.endsWith(JSON) && !name.startsWith("."))
@@ -64,9 +86,10 @@ public record WorkingCopies(Path folder) {
     }
 
     /** Brings the copies of one student up to date. A correction stays until other code counts. */
-    public void update(Choice choice, CodeAndResults store) {
+    public void update(Choice choice) {
+        CodeAndResults store = choice.lab().store();
         String name = choice.submission();
-        Optional<SubmissionResult> result = choice.result().filter(SubmissionResult::isVerdict);
+        Optional<SubmissionResult> result = choice.verdict();
         Optional<SubmissionResult> old = result(name).map(SubmissionResult::anonymous);
         boolean isKept = result.stream()
                 .flatMap(each -> Stream.concat(Stream.of(each), each.earlier().stream()))

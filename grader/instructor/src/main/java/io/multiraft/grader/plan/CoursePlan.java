@@ -90,21 +90,11 @@ public final class CoursePlan {
         List<LabStep> own = new ArrayList<>();
         List<LabStep> any = new ArrayList<>();
         List<LabStep> published = new ArrayList<>();
-        for (LabStep step : assignment.steps()) {
-            own.addAll(step.ownPrerequisites());
-        }
-        for (LabStep step : assignment.steps()) {
-            for (LabStep needed : step.prerequisites()) {
-                if (own.contains(needed) || assignment.steps().contains(needed)) {
-                    continue;
-                }
-                if (course.isRequired(needed.name())) {
-                    any.add(needed);
-                } else {
-                    published.add(needed);
-                }
-            }
-        }
+        assignment.steps().forEach(step -> own.addAll(step.ownPrerequisites()));
+        assignment.steps().stream()
+                .flatMap(step -> step.prerequisites().stream())
+                .filter(needed -> !own.contains(needed) && !assignment.steps().contains(needed))
+                .forEach(needed -> (course.isRequired(needed.name()) ? any : published).add(needed));
         own.removeAll(assignment.steps());
         puzzles.forEach(puzzle -> published.addAll(puzzle.neededSteps()));
         addList(lines, "plan.needs-own", LabStep.namesOf(own));

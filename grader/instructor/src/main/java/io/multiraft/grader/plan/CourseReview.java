@@ -106,18 +106,11 @@ public final class CourseReview {
         List<LabStep> never = missing.stream()
                 .filter(step -> course.leavesOut(step.name()) && !course.given().contains(step))
                 .toList();
-        Text problem;
-        if (never.isEmpty()) {
-            problem = Text.of(
-                    "plan.puzzle-too-early", puzzle.name(), assignment.name(), Text.list(LabStep.namesOf(missing)));
-        } else {
-            problem = Text.of("plan.puzzle-needs-left-out", puzzle.name(), Text.list(LabStep.namesOf(never)));
-        }
-        if (isListed) {
-            mistakes.add(problem);
-        } else {
-            warnings.add(problem);
-        }
+        Text problem = never.isEmpty()
+                ? Text.of(
+                        "plan.puzzle-too-early", puzzle.name(), assignment.name(), Text.list(LabStep.namesOf(missing)))
+                : Text.of("plan.puzzle-needs-left-out", puzzle.name(), Text.list(LabStep.namesOf(never)));
+        (isListed ? mistakes : warnings).add(problem);
     }
 
     private void review(Points.Setting setting) {

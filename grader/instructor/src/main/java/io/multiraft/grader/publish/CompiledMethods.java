@@ -1,18 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
+import com.google.common.collect.Iterables;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LineNumber;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntPredicate;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Label;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
 
 /**
  * A set of compiled methods that can be recognised in any class, whatever the name and package of that class are. The
@@ -44,72 +52,38 @@ final class CompiledMethods {
     }
 
     private static List<Body> bodiesIn(byte[] classFile) {
+        ClassModel type = ClassFile.of().parse(classFile);
         List<Body> bodies = new ArrayList<>();
-        ClassReader reader = new ClassReader(classFile);
-        reader.accept(
-                new ClassVisitor(Opcodes.ASM9) {
-                    @Override
-                    public MethodVisitor visitMethod(
-                            int access, String name, String descriptor, String signature, String[] exceptions) {
-                        return new UseCollector(reader.getClassName().replace('/', '.') + "." + name, bodies);
-                    }
-                },
-                ClassReader.SKIP_FRAMES);
+        for (MethodModel method : type.methods()) {
+            List<CodeElement> code = method.code().map(CodeModel::elementList).orElse(List.of());
+            List<String> uses = code.stream()
+                    .map(CompiledMethods::useIn)
+                    .filter(Objects::nonNull)
+                    .toList();
+            LineNumber first = Iterables.getFirst(Iterables.filter(code, LineNumber.class), null);
+            if (uses.size() >= MIN_USES) {
+                String name = type.thisClass().asInternalName().replace('/', '.') + "." + method.methodName();
+                bodies.add(new Body(name, uses, first == null ? 0 : first.line()));
+            }
+        }
         return bodies;
     }
 
-    private static final class UseCollector extends MethodVisitor {
-        private final String method;
-        private final List<Body> bodies;
-        private final List<String> uses = new ArrayList<>();
-        private int firstLine;
+    /** Null if {@code element} is no use. */
+    private static String useIn(CodeElement element) {
+        return switch (element) {
+            case InvokeInstruction call -> nameOf(call.method());
+            case FieldInstruction access -> nameOf(access.field());
+            case InvokeDynamicInstruction call -> call.name().stringValue();
+            case BranchInstruction jump -> "jump " + jump.opcode();
+            case ConstantInstruction.LoadConstantInstruction load -> "constant " + load.constantValue();
+            default -> null;
+        };
+    }
 
-        UseCollector(String method, List<Body> bodies) {
-            super(Opcodes.ASM9);
-            this.method = method;
-            this.bodies = bodies;
-        }
-
-        @Override
-        public void visitLineNumber(int line, Label start) {
-            firstLine = firstLine == 0 ? line : firstLine;
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            addMember(owner, name);
-        }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            addMember(owner, name);
-        }
-
-        @Override
-        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-            uses.add(name);
-        }
-
-        @Override
-        public void visitJumpInsn(int opcode, Label label) {
-            uses.add("jump " + opcode);
-        }
-
-        @Override
-        public void visitLdcInsn(Object value) {
-            uses.add("constant " + value);
-        }
-
-        /** The package is left out, because the reference and a student's code are in different packages. */
-        private void addMember(String owner, String name) {
-            uses.add(owner.substring(owner.lastIndexOf('/') + 1) + "." + name);
-        }
-
-        @Override
-        public void visitEnd() {
-            if (uses.size() >= MIN_USES) {
-                bodies.add(new Body(method, uses, firstLine));
-            }
-        }
+    /** The package is left out, because the reference and a student's code are in different packages. */
+    private static String nameOf(MemberRefEntry member) {
+        String owner = member.owner().asInternalName();
+        return owner.substring(owner.lastIndexOf('/') + 1) + "." + member.name();
     }
 }

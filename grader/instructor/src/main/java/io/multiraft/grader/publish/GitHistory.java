@@ -2,11 +2,10 @@
 package io.multiraft.grader.publish;
 
 import com.google.common.base.Splitter;
-import java.io.BufferedInputStream;
+import io.multiraft.grader.files.FileAccess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,17 +23,15 @@ record GitHistory(Path folder) {
         if (!Files.exists(folder.resolve(".git"))) {
             return;
         }
-        try {
-            Process git = startGit();
+        Process git = startGit();
+        FileAccess.runUnchecked(() -> {
             git.getOutputStream().close();
-            try (InputStream objects = new BufferedInputStream(git.getInputStream())) {
+            try (InputStream objects = git.getInputStream()) {
                 visitObjects(objects, visitor);
             }
-            if (git.onExit().join().exitValue() != 0) {
-                throw new IllegalArgumentException("git cannot read the repository " + folder);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        });
+        if (git.onExit().join().exitValue() != 0) {
+            throw new IllegalArgumentException("git cannot read the repository " + folder);
         }
     }
 

@@ -6,21 +6,19 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ClassList;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.jar.Attributes;
-import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 
@@ -43,8 +41,9 @@ public final class GraderProgram {
     static SortedMap<String, byte[]> files() {
         SortedMap<String, byte[]> files = new TreeMap<>();
         Jar grader = null;
-        for (Path element : classPath()) {
-            Jar content = contentOf(element);
+        for (Map.Entry<Path, Jar> entry : classPath().entrySet()) {
+            Path element = entry.getKey();
+            Jar content = entry.getValue();
             if (content.containsPrefix(MAIN_CLASS.replace('.', '/'))) {
                 grader = forStudents(content);
                 Path classList = ClassList.of(element);
@@ -66,53 +65,37 @@ public final class GraderProgram {
         return files;
     }
 
-    private static Jar contentOf(Path element) {
-        return Files.isDirectory(element) ? Jar.ofFolder(element) : Jar.of(FileAccess.readBytes(element));
-    }
-
     /** The jars and folders of the class path, without the tests of this project. */
-    private static List<Path> classPath() {
-        Set<Path> elements = new LinkedHashSet<>();
+    private static Map<Path, Jar> classPath() {
+        Map<Path, Jar> elements = new LinkedHashMap<>();
         for (String name : Splitter.on(File.pathSeparatorChar).split(System.getProperty("java.class.path"))) {
             Path element = Path.of(name).toAbsolutePath().normalize();
             if (Files.exists(element) && !element.endsWith("test-classes")) {
                 addWithLibraries(element, elements);
             }
         }
-        return List.copyOf(elements);
+        return elements;
     }
 
-    private static void addWithLibraries(Path element, Set<Path> elements) {
-        if (elements.add(element)) {
-            librariesOf(element).forEach(library -> addWithLibraries(library, elements));
+    /** The manifest of a jar can add other jars to the class path. */
+    private static void addWithLibraries(Path element, Map<Path, Jar> elements) {
+        if (Files.isDirectory(element)) {
+            elements.put(element, new Jar(FileAccess.readAll(element)));
+        } else if (!elements.containsKey(element)) {
+            elements.put(element, Jar.of(FileAccess.readBytes(element)));
+            byte[] text = elements.get(element).entries().getOrDefault(MANIFEST, new byte[0]);
+            Manifest manifest = FileAccess.unchecked(() -> new Manifest(new ByteArrayInputStream(text)));
+            Splitter.on(' ')
+                    .splitToStream(Objects.toString(manifest.getMainAttributes().get(Attributes.Name.CLASS_PATH), ""))
+                    .map(name -> name.startsWith("file:") ? Path.of(URI.create(name)) : element.resolveSibling(name))
+                    .filter(Files::isRegularFile)
+                    .forEach(library -> addWithLibraries(library, elements));
         }
     }
 
     /** On Windows, the launcher may start a temporary jar that has nothing but a manifest. */
     private static boolean hasOnlyManifest(Jar jar) {
         return jar.entries().keySet().equals(Set.of(MANIFEST));
-    }
-
-    /** The jars that the manifest of a jar adds to the class path. */
-    private static List<Path> librariesOf(Path element) {
-        if (Files.isDirectory(element)) {
-            return List.of();
-        }
-        try (JarFile jar = new JarFile(element.toFile())) {
-            Manifest manifest = jar.getManifest();
-            String names =
-                    manifest == null ? null : manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
-            return names == null
-                    ? List.of()
-                    : Splitter.on(' ')
-                            .splitToStream(names)
-                            .map(name ->
-                                    name.startsWith("file:") ? Path.of(URI.create(name)) : element.resolveSibling(name))
-                            .filter(Files::isRegularFile)
-                            .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Name of the jar for {@code element}; the classes of a module are in {@code MODULE/target/classes}. */
@@ -144,11 +127,7 @@ public final class GraderProgram {
         attributes.putValue("Libraries-Hash", hasher.hash().toString());
         attributes.putValue("Enable-Native-Access", "ALL-UNNAMED");
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            manifest.write(bytes);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        FileAccess.runUnchecked(() -> manifest.write(bytes));
         return bytes.toByteArray();
     }
 }

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
-import io.multiraft.grader.files.FileAccess;
+import com.google.common.collect.Maps;
 import io.multiraft.grader.files.ZipArchives;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.SortedMap;
@@ -39,11 +38,6 @@ public record Jar(SortedMap<String, byte[]> entries) {
         return new Jar(entries);
     }
 
-    /** The files in {@code folder}, for example a folder with compiled classes. */
-    static Jar ofFolder(Path folder) {
-        return new Jar(FileAccess.readAll(folder));
-    }
-
     /** Whether the path of an entry begins with {@code prefix}. */
     boolean containsPrefix(String prefix) {
         return entries.keySet().stream().anyMatch(name -> name.startsWith(prefix));
@@ -51,9 +45,7 @@ public record Jar(SortedMap<String, byte[]> entries) {
 
     /** Returns a copy without the entries whose path {@code isOmitted} accepts. */
     Jar without(Predicate<String> isOmitted) {
-        SortedMap<String, byte[]> remaining = new TreeMap<>(entries);
-        remaining.keySet().removeIf(isOmitted);
-        return new Jar(remaining);
+        return new Jar(Maps.filterKeys(entries, name -> !isOmitted.test(name)));
     }
 
     /** Returns a copy in which the entry {@code name} has this content. */

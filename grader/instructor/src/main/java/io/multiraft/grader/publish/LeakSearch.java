@@ -81,12 +81,13 @@ final class LeakSearch {
 
     /** A jar may contain no more than its name promises. */
     private void examineJar(String name, byte[] content) {
-        List<LabStep> steps = PublishedReference.stepsIn(content);
+        PublishedReference.Contents jar = PublishedReference.contentsOf(content);
+        List<LabStep> steps = jar.steps();
         Optional<Publication> promise = publications.stream()
                 .filter(each -> name.endsWith("/" + each.fileName()))
                 .findFirst();
         Set<LabStep> surplus = new HashSet<>(steps);
-        surplus.addAll(PublishedReference.surplusIn(content));
+        surplus.addAll(jar.surplus());
         promise.map(Publication::steps).ifPresent(surplus::removeAll);
         published.addAll(steps);
         if (steps.isEmpty()) {
@@ -110,11 +111,12 @@ final class LeakSearch {
         if (found.isEmpty() || ReleasedFiles.contains(content)) {
             return;
         }
-        Set<LabStep> steps = Set.copyOf(PublishedReference.stepsIn(content));
+        PublishedReference.Contents jar = PublishedReference.contentsOf(content);
+        Set<LabStep> steps = Set.copyOf(jar.steps());
         if (steps.isEmpty()) {
             leaks.addAll(found);
         } else if (published.containsAll(steps)) {
-            surplusInHistory.addAll(PublishedReference.surplusIn(content));
+            surplusInHistory.addAll(jar.surplus());
         } else {
             leaks.add(name + " contains code of the reference that is not published: "
                     + names(Sets.difference(steps, published)));

@@ -21,9 +21,11 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -90,20 +92,37 @@ public final class PublishedReference {
     }
 
     /**
-     * The steps that {@code file} was made to publish; none if it is not such a jar. A jar without a list of withheld steps stands for the
-     * required steps of its lab, although it has all the code of this package.
+     * What a jar has.
+     *
+     * @param steps the steps that it was made to publish; none if it is not such a jar. A jar without a list of withheld steps stands for the
+     *     required steps of its lab
+     * @param surplus the other steps of such a jar, which has all the code of its package
      */
-    static List<LabStep> stepsIn(byte[] file) {
+    record Contents(List<LabStep> steps, List<LabStep> surplus) {
+        private static final Contents NONE = new Contents(List.of(), List.of());
+    }
+
+    static Contents contentsOf(byte[] file) {
         Jar jar;
         try {
             jar = Jar.of(file);
         } catch (UncheckedIOException e) {
-            return List.of(); // it is damaged
+            return Contents.NONE; // it is damaged
         }
-        if (!jar.entries().keySet().stream().allMatch(ENTRY.asMatchPredicate())) {
-            return List.of();
+        Set<String> names = jar.entries().keySet();
+        if (!names.stream().allMatch(ENTRY.asMatchPredicate())) {
+            return Contents.NONE;
         }
-        return LabStep.ALL.stream().filter(step -> publishes(jar, step)).toList();
+        List<LabStep> steps =
+                LabStep.ALL.stream().filter(step -> publishes(jar, step)).toList();
+        boolean listsWithheld = names.stream().anyMatch(name -> name.endsWith(ReferenceJar.WITHHELD));
+        Predicate<LabStep> isSurplus = step ->
+                !steps.contains(step) && steps.stream().map(LabStep::lab).anyMatch(step::changes);
+        return new Contents(
+                steps,
+                listsWithheld
+                        ? List.of()
+                        : LabStep.ALL.stream().filter(isSurplus).toList());
     }
 
     private static boolean publishes(Jar jar, LabStep step) {
@@ -113,22 +132,6 @@ public final class PublishedReference {
             return jar.containsPrefix(folder) && (!step.optional() || step.isWarmUp());
         }
         return !new String(withheld, StandardCharsets.UTF_8).contains(step.name());
-    }
-
-    /** The steps that a jar without a list of withheld steps has besides its {@link #stepsIn}. */
-    static List<LabStep> surplusIn(byte[] file) {
-        List<LabStep> steps = stepsIn(file);
-        if (steps.isEmpty() || listsWithheldSteps(Jar.of(file))) {
-            return List.of();
-        }
-        List<String> labs = steps.stream().map(LabStep::lab).toList();
-        return LabStep.ALL.stream()
-                .filter(step -> !steps.contains(step) && labs.stream().anyMatch(step::changes))
-                .toList();
-    }
-
-    private static boolean listsWithheldSteps(Jar jar) {
-        return jar.entries().keySet().stream().anyMatch(name -> name.endsWith(ReferenceJar.WITHHELD));
     }
 
     private static byte[] withoutDebugInformation(byte[] classFile) {

@@ -13,16 +13,14 @@ import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -33,6 +31,8 @@ import java.util.zip.GZIPInputStream;
  */
 final class ReferenceDetector {
     private static final int OLDEST_CLASS_VERSION = 45;
+    private static final String ZIP = "504b0304";
+    private static final String GZIP = "1f8b";
 
     /** Mutants and variants can be too short to be recognised by their code. */
     private static final Pattern PATCH = Pattern.compile("(?m)\\A(bug|variant): |^(---|\\+\\+\\+) [ab]/solutions/");
@@ -66,13 +66,13 @@ final class ReferenceDetector {
         }
     }
 
-    private static Set<CompiledPackage> compiledReference(Path home) {
+    private static List<CompiledPackage> compiledReference(Path home) {
         LayerCompiler compiler = new LayerCompiler(home);
-        Set<CompiledPackage> packages = new LinkedHashSet<>();
-        Stream.of(Layer.values())
+        return Stream.of(Layer.values())
                 .filter(compiler::hasReference)
-                .forEach(layer -> packages.add(compiler.compile(ImplementationChoice.all("reference"), layer)));
-        return packages;
+                .map(layer -> compiler.compile(ImplementationChoice.all("reference"), layer))
+                .distinct()
+                .toList();
     }
 
     /**
@@ -82,12 +82,12 @@ final class ReferenceDetector {
     List<String> findIn(String name, byte[] content) {
         if (name.contains(GraderProgram.HIDDEN_TESTS)) {
             return List.of(name + " is a hidden test");
-        } else if (startsWith(content, 'P', 'K', 3, 4)) {
+        } else if (startsWith(content, ZIP)) {
             return Jar.of(content).entries().entrySet().stream()
                     .flatMap(entry -> findIn(name + "!/" + entry.getKey(), entry.getValue()).stream())
                     .toList();
-        } else if (startsWith(content, 0x1f, 0x8b)) {
-            return findIn(name, gunzip(content));
+        } else if (startsWith(content, GZIP)) {
+            return findIn(name, FileAccess.unchecked(() -> gunzip(content)));
         }
         if (content.length <= RunFile.MAX_BYTES
                 && !isClassFile(content)
@@ -98,6 +98,10 @@ final class ReferenceDetector {
                 isClassFile(content) ? methods.find(content) : findInText(new String(content, StandardCharsets.UTF_8));
         return found.map(where -> name + " contains code of the reference: " + where).stream()
                 .toList();
+    }
+
+    private Optional<String> findInText(String text) {
+        return PATCH.matcher(text).find() ? Optional.of("it is a patch") : sources.find(text);
     }
 
     /** Whether {@code text} is a run for a puzzle, or has the actions of one of the instructor's answers. */
@@ -111,32 +115,23 @@ final class ReferenceDetector {
         }
     }
 
-    private Optional<String> findInText(String text) {
-        return PATCH.matcher(text).find() ? Optional.of("it is a patch") : sources.find(text);
-    }
-
     /**
      * Checks the magic number and the major version. Native libraries of macOS have the same magic number, but a
      * smaller number in the position of the version.
      */
     private static boolean isClassFile(byte[] content) {
-        return startsWith(content, 0xca, 0xfe, 0xba, 0xbe) && content.length > 7 && content[7] >= OLDEST_CLASS_VERSION;
+        return startsWith(content, "cafebabe") && content.length > 7 && content[7] >= OLDEST_CLASS_VERSION;
     }
 
-    private static boolean startsWith(byte[] content, int... signature) {
-        for (int i = 0; i < signature.length; i++) {
-            if (i >= content.length || (content[i] & 0xff) != signature[i]) {
-                return false;
-            }
-        }
-        return true;
+    private static boolean startsWith(byte[] content, String hexDigits) {
+        return HexFormat.of()
+                .formatHex(content, 0, Math.min(content.length, Integer.BYTES))
+                .startsWith(hexDigits);
     }
 
-    private static byte[] gunzip(byte[] content) {
+    private static byte[] gunzip(byte[] content) throws IOException {
         try (GZIPInputStream text = new GZIPInputStream(new ByteArrayInputStream(content))) {
             return text.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

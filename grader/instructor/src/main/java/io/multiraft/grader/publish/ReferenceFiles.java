@@ -53,10 +53,12 @@ public record ReferenceFiles(Path repository, Consumer<String> out) {
         }
         List<LabStep> added = new ArrayList<>(publication.content());
         for (Path published : ReferenceJar.filesIn(file.getParent())) {
-            added.removeAll(PublishedReference.stepsIn(FileAccess.readBytes(published)));
-            added.removeAll(PublishedReference.surplusIn(FileAccess.readBytes(published)));
+            PublishedReference.Contents jar = contentsOf(published);
+            added.removeAll(jar.steps());
+            added.removeAll(jar.surplus());
         }
-        if (!isGiven && !added.isEmpty() && !isDamaged(file)) {
+        boolean isIntact = !isGiven && !contentsOf(file).steps().isEmpty();
+        if (isIntact && !added.isEmpty()) {
             out.accept("kept " + file + ", because its new version would also publish "
                     + String.join(", ", LabStep.namesOf(added)) + "; copy it from " + unpublished()
                     + " when nobody can hand that in any more");
@@ -65,8 +67,8 @@ public record ReferenceFiles(Path repository, Consumer<String> out) {
         }
     }
 
-    private static boolean isDamaged(Path jar) {
-        return PublishedReference.stepsIn(FileAccess.readBytes(jar)).isEmpty();
+    private static PublishedReference.Contents contentsOf(Path jar) {
+        return PublishedReference.contentsOf(FileAccess.readBytes(jar));
     }
 
     /** Returns whether the file has changed. */

@@ -8,8 +8,6 @@ import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.submission.GivenSources;
 import io.multiraft.grader.submission.ReleasedFiles;
 import io.multiraft.grader.text.Quantity;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -58,12 +56,11 @@ public final class RepositoryUpdate {
 
     /** Notes in {@code folder} that {@code repository} was written there, so that an update can tell what was changed. */
     public static void notePublished(StudentRepository repository, Path folder) {
-        FileAccess.write(
-                folder.resolve(PUBLISHED),
-                repository.files().entrySet().stream()
-                        .filter(file -> !file.getKey().endsWith(".jar"))
-                        .map(file -> ReleasedFiles.hash(file.getValue()) + "  " + file.getKey() + "\n")
-                        .collect(Collectors.joining()));
+        String hashes = repository.files().entrySet().stream()
+                .filter(file -> !file.getKey().endsWith(".jar"))
+                .map(file -> ReleasedFiles.hash(file.getValue()) + "  " + file.getKey() + "\n")
+                .collect(Collectors.joining());
+        FileAccess.write(folder.resolve(PUBLISHED), hashes);
     }
 
     /** Updates the repository in {@code folder} to {@code repository}, and returns a line for each difference. */
@@ -135,12 +132,8 @@ public final class RepositoryUpdate {
     private void removeIfObsolete(String name) {
         if (!files.containsKey(name) && Files.exists(folder.resolve(name))) {
             String backup = backUp(name);
-            try {
-                Files.delete(folder.resolve(name));
-                removeEmptyParents(folder.resolve(name));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            FileAccess.runUnchecked(() -> Files.delete(folder.resolve(name)));
+            removeEmptyParents(folder.resolve(name));
             changed("removed " + name + backup);
         }
     }
@@ -177,7 +170,7 @@ public final class RepositoryUpdate {
         // a launcher does not work with the wrong line ends, and a jar may be damaged
         return name.matches("lab|lab\\.cmd|.*\\.jar")
                 ? Arrays.equals(content, existing)
-                : GivenFiles.isUnchanged(name, content, existing);
+                : RepositoryCheck.isUnchanged(name, content, existing);
     }
 
     private boolean isAsPublished(String name) {

@@ -89,15 +89,12 @@ final class SourceFragments {
 
     /** Replaces the usual escapes, so that code in JSON and HTML looks like in a source file. */
     private static String plain(String text) {
-        String unescaped =
-                text.indexOf('\\') < 0 ? text : text.replace("\\n", "\n").replace("\\\"", "\"");
-        return unescaped.indexOf('&') < 0
-                ? unescaped
-                : unescaped
-                        .replace("&lt;", "<")
-                        .replace("&gt;", ">")
-                        .replace("&quot;", "\"")
-                        .replace("&amp;", "&");
+        return text.replace("\\n", "\n")
+                .replace("\\\"", "\"")
+                .replace("&lt;", "<")
+                .replace("&gt;", ">")
+                .replace("&quot;", "\"")
+                .replace("&amp;", "&");
     }
 
     /**

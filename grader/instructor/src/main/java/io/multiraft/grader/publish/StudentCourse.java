@@ -14,7 +14,6 @@ import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,15 +38,10 @@ record StudentCourse(Path home, TestCatalogue catalogue) {
         }
         List<Puzzle> puzzles = PuzzleGrading.of(home, List.of("all")).selected();
         text.append("\n[points]\n").append(pointsOfTests(Course.PATH));
-        for (Puzzle puzzle : puzzles) {
-            text.append(puzzle.name() + " = " + puzzle.points() + "\n");
-        }
+        puzzles.forEach(puzzle -> text.append(puzzle.name() + " = " + puzzle.points() + "\n"));
         text.append("\n[max-actions]\n");
         for (Puzzle puzzle : puzzles) {
-            OptionalInt limit = puzzle.scoring().maxActions();
-            if (limit.isPresent()) {
-                text.append(puzzle.name() + " = " + limit.getAsInt() + "\n");
-            }
+            puzzle.scoring().maxActions().ifPresent(limit -> text.append(puzzle.name() + " = " + limit + "\n"));
         }
         return text.toString();
     }

@@ -18,6 +18,7 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.Start;
+import io.multiraft.grader.submission.GivenSources;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +96,8 @@ public final class StudentRepository {
     private final List<String> labs;
     private final Language language;
     private final Start start;
-    private final TestCatalogue catalogue;
+    private final Course course;
+    private final StudentCourse studentCourse;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
     /**
@@ -111,7 +113,8 @@ public final class StudentRepository {
         this.labs = labs;
         this.language = language;
         this.start = start;
-        catalogue = new TestCatalogue(home);
+        studentCourse = new StudentCourse(home, new TestCatalogue(home));
+        course = studentCourse.catalogue().course();
         if (language != Language.ENGLISH) {
             add(LANGUAGE, language.code() + "\n");
         }
@@ -130,14 +133,9 @@ public final class StudentRepository {
     /** The content for {@code labs}, with the language and the start with which {@code folder} was created. */
     public static StudentRepository like(Path folder, Path home, List<String> labs) {
         Start start = Files.exists(folder.resolve(EMPTY_START)) ? Start.EMPTY : Start.SKELETON;
-        return new StudentRepository(home, labs, languageOf(folder), start);
-    }
-
-    private static Language languageOf(Path folder) {
-        return Optional.of(folder.resolve(LANGUAGE))
-                .filter(Files::exists)
-                .flatMap(file -> Language.named(TextFile.read(file)))
-                .orElse(Language.ENGLISH);
+        Path file = folder.resolve(LANGUAGE);
+        Optional<Language> language = Files.exists(file) ? Language.named(TextFile.read(file)) : Optional.empty();
+        return new StudentRepository(home, labs, language.orElse(Language.ENGLISH), start);
     }
 
     /** All files by their path in the repository. */
@@ -162,7 +160,7 @@ public final class StudentRepository {
             copy(
                     module + "pom.xml",
                     text -> StudentPom.withGeneratedClasses(withHostLibraries(lab, text), jarsUpTo(lab)));
-            GivenFiles.sources(home, skeleton.module()).forEach(file -> copy(file, text -> text));
+            givenSources(home, skeleton.module()).forEach(file -> copy(file, text -> text));
             skeleton.in(language).files().forEach((name, text) -> add(module + name, text));
         }
         copy(
@@ -170,6 +168,14 @@ public final class StudentRepository {
                 text -> StudentPom.withoutUnusedPlugins(withoutOtherModules(
                                 StudentPom.withoutHostModule(StudentText.withoutOmittedParts(text))))
                         .replace("  </modules>", "    <module>" + Scenarios.NAME + "</module>\n  </modules>"));
+    }
+
+    /** The given source files of a module, as paths in {@code repository}. */
+    static List<String> givenSources(Path repository, String module) {
+        return FileAccess.filesIn(repository.resolve(module).resolve("src/main")).stream()
+                .map(file -> FileAccess.relativePath(repository, file))
+                .filter(GivenSources::isGivenSource)
+                .toList();
     }
 
     /** The later labs get these libraries through lab 1. */
@@ -216,12 +222,11 @@ public final class StudentRepository {
     }
 
     private void addCourse() {
-        StudentCourse course = new StudentCourse(home, catalogue);
-        if (catalogue.course().hasFile()) {
-            add(Course.PATH, course.courseFile());
+        if (course.hasFile()) {
+            add(Course.PATH, studentCourse.courseFile());
         }
         if (Files.exists(home.resolve(Points.PROPERTIES))) {
-            add(Points.PROPERTIES, course.pointsOfTests(Points.PROPERTIES));
+            add(Points.PROPERTIES, studentCourse.pointsOfTests(Points.PROPERTIES));
         }
     }
 
@@ -235,7 +240,7 @@ public final class StudentRepository {
     /** False if {@code text} names an IDE task "Grade STEP" for a step that these students do not have. */
     private boolean isForStudents(String text) {
         return LabStep.ALL.stream()
-                .filter(step -> !labs.contains(step.lab()) || catalogue.course().leavesOut(step.name()))
+                .filter(step -> !labs.contains(step.lab()) || course.leavesOut(step.name()))
                 .noneMatch(step -> text.contains("Grade " + step.name()));
     }
 
@@ -243,10 +248,8 @@ public final class StudentRepository {
         addPage(
                 "README.md",
                 readme("student-readme")
-                        .replace(
-                                "{beginning}",
-                                new StudentCourse(home, catalogue).beginning().in(language))
-                        .replace("{assignments}\n", new StudentCourse(home, catalogue).readmeSection(language))
+                        .replace("{beginning}", studentCourse.beginning().in(language))
+                        .replace("{assignments}\n", studentCourse.readmeSection(language))
                         .replace("{labs}\n", labRows()));
         addPage("AGENTS.md", readme("for-assistants"));
         addPage("reference/README.md", readme("reference-readme"));
@@ -284,14 +287,11 @@ public final class StudentRepository {
     }
 
     private String readme(String name) {
+        Text startText = Text.of(start == Start.EMPTY ? "skeleton.readme-empty" : "skeleton.readme");
         return FileAccess.resource(StudentRepository.class, name + language.suffix() + ".md")
-                .replace(
-                        "{start}",
-                        Text.of(start == Start.EMPTY ? "skeleton.readme-empty" : "skeleton.readme")
-                                .in(language))
-                .replace("{first}", catalogue.course().assignments().get(0).name())
-                .replace(
-                        "{step}", new StudentCourse(home, catalogue).firstStep().name());
+                .replace("{start}", startText.in(language))
+                .replace("{first}", course.assignments().get(0).name())
+                .replace("{step}", studentCourse.firstStep().name());
     }
 
     /** The grader links to the pages in the language of each student, so the repository has both. */
@@ -307,7 +307,7 @@ public final class StudentRepository {
     private String labRows() {
         StringBuilder rows = new StringBuilder();
         for (String lab : labs) {
-            if (catalogue.course().gives(lab)) {
+            if (course.gives(lab)) {
                 continue;
             }
             String module = Skeleton.of(home, lab).module();

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.classroom.table.LabGrade;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,7 +82,7 @@ class ChangedCourseTest {
         you.course("assignments = [" + FIRST + "]", "[points]", "1A = 50");
         assertThat(you.run("grade first in")).contains("are outdated").doesNotContain("changed grades");
         assertThat(you.grades("first")).isEqualTo("40,0");
-        assertThat(you.table().max("first")).isEqualTo(30);
+        assertThat(you.table().highest("first", LabGrade::max)).isEqualTo(30);
         you.run("grade first in --change-settings");
         assertThat(you.table().rows()).allMatch(row -> row.grades().get("first").max() == 50);
     }

@@ -192,7 +192,7 @@ final class Instructor {
         now = now.plusSeconds(1);
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        exitCode = new CommandLine(new ClassCommand(StandIn::new, () -> now))
+        exitCode = new CommandLine(new ClassCommand(lab -> new StandIn(lab).grader(), () -> now))
                 .setOut(out)
                 .setErr(out)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -264,7 +264,7 @@ final class Instructor {
         return new TreeMap<>(Maps.transformValues(SampleFiles.filesIn(path(name)), SampleFiles::text));
     }
 
-    private final class StandIn implements CodeGrader {
+    private final class StandIn {
         private final String lab;
         private final long max;
         private final Scoring scoring;
@@ -281,43 +281,16 @@ final class Instructor {
             }
         }
 
-        @Override
-        public String version() {
+        CodeGrader grader() {
+            Release release = new Release("2." + strictness + ".0", "c0ffee" + strictness);
+            return new CodeGrader(version(), release, max, scoring, 1, List.of(), Set.of(), this::grade);
+        }
+
+        private String version() {
             return "strictness " + strictness + (scoring.hasDetails() ? scoring : "");
         }
 
-        @Override
-        public Release release() {
-            return new Release("2." + strictness + ".0", "c0ffee" + strictness);
-        }
-
-        @Override
-        public Scoring scoring() {
-            return scoring;
-        }
-
-        @Override
-        public long maxPoints() {
-            return max;
-        }
-
-        @Override
-        public long defaultSchedules() {
-            return 1;
-        }
-
-        @Override
-        public List<String> warnings() {
-            return List.of();
-        }
-
-        @Override
-        public Set<String> hiddenTests() {
-            return Set.of();
-        }
-
-        @Override
-        public SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
+        private SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
             if (gradingsLeft == 0) {
                 throw new CancellationException();
             }

@@ -12,6 +12,7 @@ import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.table.GradeRecord;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.classroom.table.Standing;
 import io.multiraft.grader.testing.RandomCourse;
 import io.multiraft.grader.testing.SampleFiles;
@@ -519,7 +520,10 @@ final class RandomSemester {
         SemesterModel.Lab first = model.labs.get(model.labs.firstKey());
         if (cell.isEmpty()) {
             // the folder learns the maximum, of which a percentage is taken, from a result
-            assertThat(isSet ? you.table("results", NO_RECORD).max(lab) == 0 : model.mayBeOpen(student, lab))
+            assertThat(
+                            isSet
+                                    ? you.table("results", NO_RECORD).highest(lab, LabGrade::max) == 0
+                                    : model.mayBeOpen(student, lab))
                     .as(context)
                     .isTrue();
         } else if (isSet || !first.percents.containsKey(student) || first.knowsAllOf(student)) {

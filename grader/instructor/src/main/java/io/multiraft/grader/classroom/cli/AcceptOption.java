@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.cli;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
+import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import java.util.HashSet;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The option with which an instructor lets held grades change. */
@@ -31,8 +31,7 @@ final class AcceptOption {
         for (String name : Splitter.on(',').trimResults().omitEmptyStrings().split(Strings.nullToEmpty(who))) {
             List<Row> rows = table.named(name, lab);
             if (rows.isEmpty()) {
-                throw new IllegalArgumentException(
-                        NAME + ": there is no student or submission " + name + table.suggestion(name));
+                throw new IllegalArgumentException(NAME + ": " + table.noSuch(name));
             }
             rows.forEach(row -> keys.add(row.name()));
         }
@@ -46,12 +45,9 @@ final class AcceptOption {
         }
         Predicate<Row> isNamed = namedIn(table, lab);
         Function<Row, Optional<String>> teamOf =
-                row -> Optional.ofNullable(row.standings().get(lab).choice())
-                        .map(choice -> choice.arrival().team());
-        Set<String> teams = table.rows().stream()
-                .filter(isNamed)
-                .flatMap(row -> teamOf.apply(row).stream())
-                .collect(Collectors.toSet());
-        return isNamed.or(row -> teamOf.apply(row).filter(teams::contains).isPresent());
+                row -> Optional.ofNullable(row.standing(lab).choice()).map(Choice::team);
+        List<Optional<String>> teams =
+                table.rows().stream().filter(isNamed).map(teamOf).toList();
+        return isNamed.or(row -> teamOf.apply(row).isPresent() && teams.contains(teamOf.apply(row)));
     }
 }

@@ -30,7 +30,7 @@ public final class ClassCommand {
 
     /** Grades in other processes. */
     public ClassCommand() {
-        this(lab -> new ProcessGrader(LabHome.path(), lab), Instant::now);
+        this(lab -> ProcessGrader.of(LabHome.path(), lab), Instant::now);
     }
 
     /** {@code graders} returns the grader of a lab, and {@code clock} the time of an import. */

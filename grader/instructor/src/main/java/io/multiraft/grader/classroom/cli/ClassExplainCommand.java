@@ -23,19 +23,19 @@ final class ClassExplainCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        ClassState state = options.state(this::printNotice);
-        GradeTable table = state.completeTable(state.results().readGraded());
+        ClassState state = options.state();
+        GradeTable table = state.completeTable();
         List<Row> rows = table.labs().stream()
                 .flatMap(lab -> table.named(who, lab).stream())
                 .distinct()
                 .toList();
         if (rows.isEmpty()) {
-            throw new IllegalArgumentException("there is no student or submission " + who + table.suggestion(who));
+            throw new IllegalArgumentException(table.noSuch(who));
         } else if (rows.size() > 1) {
             throw new IllegalArgumentException(who + " is a team; name one of "
                     + rows.stream().map(Row::name).collect(Collectors.joining(", ")));
         }
-        Explanation.lines(options.results(), table, state.rules(), rows.get(0)).forEach(this::printLine);
+        new Explanation(table, state.rules(), rows.get(0)).lines().forEach(this::printLine);
         out().flush();
         state.printOutdated(table);
         return ExitCode.OK;

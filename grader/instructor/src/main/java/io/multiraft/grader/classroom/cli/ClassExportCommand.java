@@ -1,25 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
-import io.multiraft.grader.classroom.UpdateNote;
 import io.multiraft.grader.classroom.export.ExportFormat;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.hunt.Rubric;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.submission.FileNames;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,17 +42,18 @@ final class ClassExportCommand extends Subcommand {
     public Integer call() {
         ResultFolder results = options.results();
         Path folder = target == null ? results.root().resolve("exports").resolve(format.toString()) : target;
-        ClassState state = options.state(this::printNotice);
-        GradeTable table = state.completeTable(results.readGraded());
+        ClassState state = options.state();
+        GradeTable table = state.completeTable();
         table.notes().forEach(this::printNotice);
-        if (format == ExportFormat.CLASSROOM50
-                && table.rows().stream().filter(row -> !row.choices().isEmpty()).count() > 1) {
+        List<Row> withUpload =
+                table.rows().stream().filter(row -> !row.choices().isEmpty()).toList();
+        if (format == ExportFormat.CLASSROOM50 && withUpload.size() > 1) {
             throw new IllegalArgumentException(
                     "Classroom 50 describes one submission in its environment variables, but " + results.root()
                             + " has several; use this format in its autograder, or choose another one");
         }
-        ExportFormat.Context context =
-                new ExportFormat.Context(ClassOptions.hiddenTests(table.semester()), System.getenv(), Instant.now());
+        Set<String> hiddenTests = table.semester().hiddenTests(new TestCatalogue());
+        ExportFormat.Context context = new ExportFormat.Context(hiddenTests, System.getenv(), Instant.now());
         OutputFiles files = state.outputFiles(/* roster= */ null);
         results.change(() -> state.recordAsReturned(table, table.labs()));
         int count = 0;
@@ -59,7 +62,8 @@ final class ClassExportCommand extends Subcommand {
                     ? table.semester().lab(Semester.assignmentOf(name)).marks().byStudent(table.names(), note -> {})
                     : Map.of();
             for (Row row : table.rows()) {
-                Path file = file(folder, name, submissionOf(row, name));
+                Path file = folder.resolve(name)
+                        .resolve(FileNames.portable(submissionOf(row, name)) + "." + format.fileExtension());
                 files.requireFree(file);
                 if (hasFile(row, name)) {
                     files.write(file, convert(row, name, marks.get(row.name()), context));
@@ -74,13 +78,13 @@ final class ClassExportCommand extends Subcommand {
     }
 
     private static String submissionOf(Row row, String name) {
-        return row.choices().containsKey(name) ? row.choices().get(name).submission() : row.name();
+        return row.choice(name).map(Choice::submission).orElse(row.name());
     }
 
     /** A file is about an upload, about marks, or about a correction. Classroom 50 always needs an upload. */
     private boolean hasFile(Row row, String name) {
-        LabGrade grade = row.grades().get(name);
-        return grade.state() == LabGrade.State.FINAL
+        LabGrade grade = row.grade(name);
+        return grade.isFinal()
                 && (row.choices().containsKey(name)
                         || Semester.isHunt(name)
                         || !grade.corrections().isEmpty())
@@ -88,22 +92,17 @@ final class ClassExportCommand extends Subcommand {
     }
 
     private String convert(Row row, String name, MarkSheets.Marks marks, ExportFormat.Context context) {
-        LabGrade grade = row.grades().get(name);
+        LabGrade grade = row.grade(name);
         String submission = submissionOf(row, name);
         if (!format.allowsExtraCredit() && grade.points() > grade.outOf()) {
             printLine(submission + " gets " + grade.outOf() + " instead of " + grade.text() + " points in " + name
                     + ", because " + format + " takes no score above the maximum");
         }
         if (Semester.isHunt(name)) {
-            boolean isComplete = marks != null && marks.points().size() == Rubric.PARTS.size();
-            return format.convert(submission, name, grade, isComplete ? marks : null, context);
+            return format.convert(submission, name, grade, marks, context);
         }
         Optional<Text> note =
-                Optional.ofNullable(grade.result()).flatMap(result -> UpdateNote.of(options.results(), result));
+                Optional.ofNullable(grade.result()).flatMap(options.results().copies(name)::noteOnUpdate);
         return format.convert(submission, name, grade, note, context);
-    }
-
-    private Path file(Path folder, String lab, String submission) {
-        return folder.resolve(lab).resolve(FileNames.portable(submission) + "." + format.fileExtension());
     }
 }

@@ -6,9 +6,9 @@ import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeGrader;
 import io.multiraft.grader.classroom.GradedAssignment;
+import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
-import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.MisnamedUploads;
 import io.multiraft.grader.classroom.table.GradeTable;
@@ -38,7 +38,7 @@ final class ClassGradeCommand extends Subcommand {
     @Option(
             names = {"--out", "--results"},
             paramLabel = "DIR",
-            defaultValue = ClassOptions.DEFAULT_RESULTS)
+            defaultValue = LabHome.CLASS_RESULTS)
     private Path resultsPath;
 
     @Mixin
@@ -57,7 +57,7 @@ final class ClassGradeCommand extends Subcommand {
     private String part;
 
     @Option(names = "--jobs", paramLabel = "N")
-    private Integer jobs;
+    private int jobs = Runtime.getRuntime().availableProcessors();
 
     @Mixin
     private AcceptOption accepted;
@@ -70,7 +70,7 @@ final class ClassGradeCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        if (jobs != null && jobs < 1) {
+        if (jobs < 1) {
             throw new IllegalArgumentException("--jobs must be positive");
         }
         Part chosenPart = Part.parse(part);
@@ -78,7 +78,8 @@ final class ClassGradeCommand extends Subcommand {
         lab = scope.assignment().name();
         CodeGrader grader = parent.grader(lab);
         grader.warnings().forEach(this::printNotice);
-        ClassState state = new ClassState(new ResultFolder(resultsPath), this::printNotice);
+        ClassState state = new ClassState(
+                new ResultFolder(resultsPath), /* otherRules= */ null, this::printLine, this::printNotice);
 
         Semester stored = state.results().read().inOrder(state.course().namesInFile());
         DownloadImport input = read(stored, state, scope, grader, chosenPart);
@@ -87,23 +88,19 @@ final class ClassGradeCommand extends Subcommand {
         if (isDryRun) {
             preview.changes(standing -> true)
                     .forEach(change -> printLine("differs from the returned grade: " + change));
-            printKeptResults(state, preview, grader);
+            KeptResults.lines(preview, lab, grader.version(), isDryRun).forEach(this::printLine);
             printLine("This was a dry run: nothing was graded or stored.");
             return ExitCode.OK;
         }
-        ClassGrading grading = new ClassGrading(state, lab, grader, this::printLine);
-        grading.sandboxFor(preview.semester().lab(lab).facts().options());
+        state.sandboxFor(preview.semester().lab(lab).options(), ""); // so that nothing is stored if it is refused
 
         state.results().change(input::store);
-        boolean hasAllVerdicts = grading.run(
-                input.contents(),
-                input.time(),
-                chosenPart,
-                jobs == null ? Runtime.getRuntime().availableProcessors() : jobs);
+        ClassGrading grading = new ClassGrading(state, lab, grader, this::printLine);
+        boolean hasAllVerdicts = grading.run(input.contents(), input.request().time(), chosenPart, jobs);
 
-        GradeTable table = state.finish(List.of(lab), accepted, this::printLine);
+        GradeTable table = state.finish(List.of(lab), accepted);
         printAbsent(input.contents(), preview);
-        printKeptResults(state, table, grader);
+        KeptResults.lines(table, lab, grader.version(), isDryRun).forEach(this::printLine);
         printLine("The results are in " + resultsPath + ". To see a table, run: "
                 + state.results().command("table"));
         if (!hasAllVerdicts) {
@@ -121,26 +118,17 @@ final class ClassGradeCommand extends Subcommand {
                     "all parts need the same secret seed; create one with (umask 077; head -c 32 /dev/urandom > seed),"
                             + " and add --seed-file seed on each machine");
         }
-        DownloadImport input = new DownloadImport(
-                new DownloadImport.Request(submissions, rosterOptions, options, changesSettings, parent.now()),
-                rosterOptions.roster(stored, lab, this::printLine, this::printNotice),
-                state,
-                scope,
-                grader);
-        if (submissions != null) {
-            input.read(stored);
-        }
-        return input;
+        var request = new DownloadImport.Request(
+                submissions, rosterOptions, options, changesSettings, parent.now(), scope, grader);
+        DownloadImport input =
+                new DownloadImport(request, rosterOptions.roster(stored, lab), state, DownloadContents.NONE);
+        return submissions == null ? input : input.read(stored);
     }
 
     /** Otherwise, each machine would create a secret of its own. */
     private boolean hasSharedSeed(Semester semester) {
         return semester.labs().containsKey(lab)
-                || (!semester.labs().isEmpty()
-                        && semester.lab(semester.labs().lastKey())
-                                .facts()
-                                .options()
-                                .hasSecretSeed());
+                || semester.lastOptions().filter(LabOptions::hasSecretSeed).isPresent();
     }
 
     private void requireStoredCode(GradedAssignment stored, Scope scope) {
@@ -171,13 +159,8 @@ final class ClassGradeCommand extends Subcommand {
         if (contents.groups().isEmpty()
                 && contents.strays().stream().noneMatch(DownloadContents.UnownedFile::isLeftOut)) {
             throw new IllegalArgumentException("no file in " + submissions + " belongs to a student of the roster");
-        } else if (misnamed.suggestWrongDownload() && !acceptsOtherNames) {
-            throw new IllegalArgumentException("the uploads in " + submissions + " are named for "
-                    + String.join(" or ", misnamed.assignments()) + " (" + misnamed.count() + " of "
-                    + contents.groups().size()
-                    + "), so nothing was graded; name the download of " + lab
-                    + (known.isEmpty() ? "" : ", or leave it out to grade the stored code")
-                    + "; if they are meant for " + lab + ", add --accept-other-names");
+        } else if (!acceptsOtherNames) {
+            misnamed.requireRightDownload(submissions);
         }
     }
 
@@ -190,10 +173,5 @@ final class ClassGradeCommand extends Subcommand {
             printLine("These submissions are not in " + submissions + ", and keep their earlier results: "
                     + UntrustedText.printable(String.join(", ", absent)));
         }
-    }
-
-    private void printKeptResults(ClassState state, GradeTable table, CodeGrader grader) {
-        Settings today = table.semester().lab(lab).facts().options().settings(grader.version());
-        new KeptResults(state.results(), table, lab, today).lines(isDryRun).forEach(this::printLine);
     }
 }

@@ -4,7 +4,9 @@ package io.multiraft.grader.classroom.cli;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultiset;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeGrader;
@@ -30,8 +32,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,7 +45,6 @@ final class ClassGrading {
     private final String name;
     private final CodeGrader grader;
     private final Consumer<String> out;
-    private final Map<Boolean, Sandbox.Mode> sandboxes = new ConcurrentHashMap<>();
 
     /** The results that this command has tried to compute. */
     private final Set<String> tried = new HashSet<>();
@@ -63,12 +62,6 @@ final class ClassGrading {
         this.out = out;
     }
 
-    /** The sandbox for these options. It is checked only once. */
-    Sandbox.Mode sandboxFor(LabOptions options) {
-        return sandboxes.computeIfAbsent(
-                options.isolated(), any -> ClassGradingOptions.checkSandbox(options, ClassGradingOptions.NO_SANDBOX));
-    }
-
     /**
      * Grades one {@code part} of the download and of the other stored code. The parts do not depend on which results exist, so
      * all machines agree on them. Returns whether each submission of this part has the verdicts that its grade needs.
@@ -78,25 +71,23 @@ final class ClassGrading {
         List<List<String>> submissions =
                 new ArrayList<>(Lists.transform(part.of(contents.groups()), DownloadContents.Group::names));
         part.of(List.copyOf(Sets.difference(table.computedChoices(name).keySet(), contents.names()))).stream()
-                .filter(other -> rowsOf(table, List.of(other))
-                        .anyMatch(row -> row.standings().get(name).lacksVerdict()))
+                .filter(other -> lacksVerdict(table, List.of(other)))
                 .forEach(other -> submissions.add(List.of(other)));
         submissions.removeIf(names -> rowsOf(table, names).allMatch(this::isGivenUp));
         long known = submissions.stream()
-                .filter(names -> rowsOf(table, names)
-                        .map(row -> row.standings().get(name))
-                        .allMatch(standing -> hadResult(standing, importTime)))
+                .filter(names -> rowsOf(table, names).allMatch(row -> hadResult(row.standing(name), importTime)))
                 .count();
         List<String> names = submissions.stream().flatMap(List::stream).toList();
 
         GradeTable last = table;
         plan(table, names);
-        LabOptions options = table.semester().lab(name).facts().options();
+        LabOptions options = table.semester().lab(name).options();
+        boolean lacksSandbox = options.isolated() && state.sandboxFor(options, "") == Sandbox.Mode.OFF;
         int count = work.keySet().size();
         out.accept("grading " + Quantity.of(count, "submission")
                 + (count < 2 ? "" : ", " + Math.min(count, jobs) + " at a time")
                 + (options.hasSecretSeed() ? ", with a secret seed" : ", with a seed that students know")
-                + (options.isolated() && sandboxFor(options) == Sandbox.Mode.OFF ? ", without a sandbox" : ""));
+                + (lacksSandbox ? ", without a sandbox" : ""));
         while (!work.isEmpty()) {
             gradeRound(last.semester().lab(name), jobs);
             last = state.table(state.results().read());
@@ -107,13 +98,15 @@ final class ClassGrading {
             }
         }
         printCounts(last, submissions, known);
-        return rowsOf(last, names).noneMatch(row -> row.standings().get(name).lacksVerdict());
+        return !lacksVerdict(last, names);
     }
 
     private Stream<Row> rowsOf(GradeTable table, List<String> submissions) {
-        return table.rows().stream()
-                .filter(row -> Stream.ofNullable(row.standings().get(name).choice())
-                        .anyMatch(choice -> submissions.contains(choice.submission())));
+        return table.rows().stream().filter(row -> row.standing(name).isOfAny(submissions));
+    }
+
+    private boolean lacksVerdict(GradeTable table, List<String> submissions) {
+        return rowsOf(table, submissions).anyMatch(row -> row.standing(name).lacksVerdict());
     }
 
     private static boolean hadResult(Standing standing, Instant importTime) {
@@ -124,19 +117,19 @@ final class ClassGrading {
 
     /** Whether the grading has come to no verdict, and the instructor has set the grade instead. It is not tried again. */
     private boolean isGivenUp(Row row) {
-        Choice choice = row.standings().get(name).choice();
-        return row.grades().get(name).isSet() && choice.result().isPresent() && choice.needsGrading();
+        Choice choice = row.standing(name).choice();
+        return row.grade(name).isSet() && choice.result().isPresent() && choice.needsGrading();
     }
 
     private void plan(GradeTable table, List<String> submissions) {
         work.clear();
-        rowsOf(table, submissions)
-                .forEach(row -> row.standings().get(name).toGrade().stream()
-                        .flatMap(attempt -> attempt.graded().stream())
-                        .filter(revision -> !tried.contains(revision.result()))
-                        .findFirst()
-                        .ifPresent(revision -> work.put(
-                                new Revision(revision.code(), revision.settings(), null, revision.result()), row)));
+        for (Row row : rowsOf(table, submissions).toList()) {
+            row.standing(name).toGrade().stream()
+                    .flatMap(attempt -> attempt.graded().stream())
+                    .filter(revision -> !tried.contains(revision.result()))
+                    .findFirst()
+                    .ifPresent(next -> work.put(new Revision(next.code(), next.settings(), null, next.result()), row));
+        }
         work.keySet().forEach(revision -> tried.add(revision.result()));
     }
 
@@ -145,11 +138,11 @@ final class ClassGrading {
         startNanos = System.nanoTime();
         Jobs.forEach(List.copyOf(work.keySet()), jobs, revision -> {
             SortedMap<String, byte[]> code = lab.store().code(revision.code());
-            LabOptions options = lab.facts().options().with(revision.settings());
+            LabOptions options = lab.options().with(revision.settings());
             if (code.isEmpty()) {
                 report(revision, "the stored code was changed or deleted; grade its download again");
             } else {
-                store(lab, revision, grader.grade(code, options, sandboxFor(options)));
+                store(lab, revision, grader.tests().run(code, options, state.sandboxFor(options, "")));
             }
         });
     }
@@ -160,19 +153,17 @@ final class ClassGrading {
             out.accept(known + " of " + submissions.size() + " submissions already had a result.");
         }
         Map<String, Choice> choices = table.computedChoices(name);
-        Map<Status, Long> byStatus = submissions.stream()
-                .flatMap(names -> choices.get(names.get(0)).result().stream())
-                .collect(Collectors.groupingBy(SubmissionResult::status, TreeMap::new, Collectors.counting()));
-        byStatus.forEach(
+        Multiset<Status> statuses = TreeMultiset.create();
+        submissions.forEach(
+                names -> choices.get(names.get(0)).result().ifPresent(result -> statuses.add(result.status())));
+        statuses.forEachEntry(
                 (status, number) -> out.accept(String.format(Locale.ROOT, "%5d %s", number, status.description())));
     }
 
     private void store(GradedAssignment lab, Revision revision, SubmissionResult result) {
         state.results().change(() -> {
             lab.store().add(revision, result);
-            work.get(revision).stream()
-                    .flatMap(row -> Stream.ofNullable(row.choices().get(name)))
-                    .forEach(choice -> state.results().copies(name).update(choice, lab.store()));
+            work.get(revision).forEach(row -> row.choice(name).ifPresent(lab.copies()::update));
         });
         report(revision, result.summaryWithLayers());
     }
@@ -180,7 +171,7 @@ final class ClassGrading {
     private synchronized void report(Revision revision, String outcome) {
         completed++;
         String names = work.get(revision).stream()
-                .map(row -> row.standings().get(name).choice().submission())
+                .map(row -> row.standing(name).choice().submission())
                 .distinct()
                 .collect(Collectors.joining(", "));
         out.accept(completed + "/" + work.keySet().size() + "  " + names + "  " + outcome + remainingTime());

@@ -2,9 +2,7 @@
 package io.multiraft.grader.classroom.cli;
 
 import com.google.common.hash.Hashing;
-import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.LabOptions;
-import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.SecretFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -14,8 +12,6 @@ import picocli.CommandLine.Option;
 
 /** How a submission is graded. An option that is not given keeps the value that the results folder has. */
 final class ClassGradingOptions {
-    static final String NO_SANDBOX = "--no-require-sandbox";
-
     @Option(names = "--seed", paramLabel = "N", descriptionKey = "seed-of-class")
     private Long seed;
 
@@ -60,36 +56,13 @@ final class ClassGradingOptions {
         if (seedFile != null && seed != null) {
             throw new IllegalArgumentException("use only one of --seed and --seed-file");
         } else if (seedFile != null && seedOfFile == null) {
-            seedOfFile = ByteBuffer.wrap(Hashing.sha256()
-                                    .hashBytes(SecretFile.read(seedFile))
-                                    .asBytes())
-                            .getLong()
-                    & Long.MAX_VALUE;
+            byte[] hash = Hashing.sha256().hashBytes(SecretFile.read(seedFile)).asBytes();
+            seedOfFile = ByteBuffer.wrap(hash).getLong() & Long.MAX_VALUE;
         }
         return Optional.ofNullable(seedFile == null ? seed : seedOfFile);
     }
 
     Optional<Path> seedFile() {
         return Optional.ofNullable(seedFile);
-    }
-
-    /**
-     * Returns the sandbox mode for all submissions. If the sandbox works now, this mode requires it, so that it cannot
-     * fail unnoticed later.
-     *
-     * @param way what the instructor enters to go on without a sandbox
-     * @throws IllegalArgumentException if it does not work, and the instructor has not allowed this
-     */
-    static Sandbox.Mode checkSandbox(LabOptions options, String way) {
-        if (!options.isolated()) {
-            return Sandbox.Mode.OFF;
-        }
-        Sandbox sandbox = Sandbox.create(options.allowsNoSandbox() ? Sandbox.Mode.AUTO : Sandbox.Mode.REQUIRE, way);
-        return sandbox.warning().isEmpty() ? Sandbox.Mode.REQUIRE : Sandbox.Mode.OFF;
-    }
-
-    /** The same for a command that takes the choice from the results of {@code lab}. */
-    static Sandbox.Mode checkSandbox(LabOptions options, GradedAssignment lab) {
-        return checkSandbox(options, lab.commandToFinish() + " " + NO_SANDBOX);
     }
 }

@@ -3,9 +3,9 @@ package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
-import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.Jobs;
+import io.multiraft.grader.classroom.JsonFiles;
 import io.multiraft.grader.classroom.MeetingKeys;
 import io.multiraft.grader.classroom.MeetingKeys.Try;
 import io.multiraft.grader.classroom.Meetings;
@@ -16,7 +16,6 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.Csv;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
-import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.hunt.MeetingPage;
 import io.multiraft.grader.hunt.PlantedBug;
@@ -60,7 +59,6 @@ final class ClassHuntCommand extends Subcommand {
     private int minutes = 5;
 
     private final SortedSet<String> problems = new ConcurrentSkipListSet<>();
-    private final AtomicInteger completed = new AtomicInteger();
     private final SortedSet<String> withdrawn = new ConcurrentSkipListSet<>();
     private final SortedSet<String> updated = new ConcurrentSkipListSet<>();
     private MeetingKeys keys;
@@ -73,27 +71,24 @@ final class ClassHuntCommand extends Subcommand {
         ResultFolder results = options.results();
         GradedAssignment lab = results.readGraded().lab(name);
         keys = new MeetingKeys(lab);
-        ClassState state = new ClassState(results, this::printNotice);
+        ClassState state = options.state();
         GradeTable table = results.update(() -> state.beforeChange(results.read(), List.of(name)));
         List<Row> rows = table.rows();
-        if (!lab.facts().options().hasSecretSeed()) {
+        if (!lab.options().hasSecretSeed()) {
             printNotice(name
                     + " was graded with a seed that students know, so they can work out their bugs;"
                     + " to prevent this, grade it with --seed-file and --change-settings first");
         }
-        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(lab.facts().options(), lab);
+        Sandbox.Mode sandbox = state.sandboxFor(lab.options(), lab.commandToFinish());
         Set<String> marked = completeSheet(lab.marks(), rows);
-        for (Row row : rows) {
-            if (!marked.contains(row.name())) {
-                withdrawOutdatedKeys(row);
-            }
-        }
+        List<Row> unmarked =
+                rows.stream().filter(row -> !marked.contains(row.name())).toList();
+        unmarked.forEach(this::withdrawOutdatedKeys);
         Meetings meetings = new Meetings(LabHome.path(), lab, Lists.transform(rows, Row::name), sandbox, minutes);
-        List<Row> open = rows.stream()
-                .filter(row -> !marked.contains(row.name()) && canHunt(row))
-                .toList();
+        List<Row> open = unmarked.stream().filter(this::canHunt).toList();
         printLine("preparing a bug and a spare one for " + Quantity.of(open.size(), "student")
                 + (marked.isEmpty() ? "" : "; the folders of " + marked.size() + " with marks stay as they are"));
+        AtomicInteger completed = new AtomicInteger();
         // students with the same code take turns, so that each gets other bugs
         Map<String, Collection<Row>> byCode =
                 Multimaps.index(open, row -> resultOf(row).code()).asMap();
@@ -136,28 +131,24 @@ final class ClassHuntCommand extends Subcommand {
 
     /** Tells the instructor before it moves anything, because the search that follows is long and may be interrupted. */
     private void withdrawOutdatedKeys(Row row) {
-        boolean wasPrinted = false;
         for (Try attempt : Try.values()) {
-            Optional<MeetingKeys.Key> key = keys.read(row.name(), attempt);
+            MeetingKeys.Key key = keys.read(row.name(), attempt).orElse(null);
             boolean hasPage = Files.exists(keys.page(row.name(), attempt));
-            Optional<String> reason = Optional.empty();
-            if (key.isPresent()) {
-                reason = keys.changeSince(key.get(), row.choices().get(name)).map(MeetingKeys.OutdatedBy::description);
-            } else if (hasPage) {
-                reason = Optional.of("its JSON file is missing");
+            Optional<String> reason = key == null
+                    ? Optional.of("its JSON file is missing").filter(_ -> hasPage)
+                    : keys.changeSince(key, row.choices().get(name));
+            if (reason.isPresent() && (hasPage || key.bug() != null)) {
+                withdraw(row, attempt, reason.get());
+            } else if (reason.isPresent()) {
+                keys.withdraw(row.name(), attempt); // nothing was printed for it
             }
-            if (reason.isEmpty()) {
-                continue;
-            }
-            if (hasPage || key.orElseThrow().bug() != null) {
-                printLine("the " + attempt + " key of " + row.who() + " is no longer valid, because " + reason.get());
-                wasPrinted = true;
-            }
-            keys.withdraw(row.name(), attempt);
         }
-        if (wasPrinted) {
-            withdrawn.add(row.who());
-        }
+    }
+
+    private void withdraw(Row row, Try attempt, String reason) {
+        printLine("the " + attempt + " key of " + row.who() + " is no longer valid, because " + reason);
+        keys.withdraw(row.name(), attempt);
+        withdrawn.add(row.who());
     }
 
     /** Keeps the bug of another grader only if it makes a hunt with this one. Returns false if that is not known. */
@@ -165,13 +156,8 @@ final class ClassHuntCommand extends Subcommand {
         for (Try attempt : keys.unchecked(row.name())) {
             switch (meetings.check(row.name(), attempt, resultOf(row))) {
                 case KEPT -> updated.add(row.who());
-                case NO_LONGER_SHOWS -> {
-                    printLine(
-                            "the " + attempt + " key of " + row.who()
-                                    + " is no longer valid, because this version of the grader cannot tell its bug from the original");
-                    keys.withdraw(row.name(), attempt);
-                    withdrawn.add(row.who());
-                }
+                case NO_LONGER_SHOWS ->
+                    withdraw(row, attempt, "this version of the grader cannot tell its bug from the original");
                 case FAILED -> {
                     problems.add(row.who() + ": the meeting of another version of the grader could not be checked;"
                             + " do not use it, and repeat this command, perhaps with a higher --time-limit");
@@ -203,10 +189,7 @@ final class ClassHuntCommand extends Subcommand {
 
     private void write(Path file, List<MeetingPage> pages) {
         String title = pages.size() == 1 ? pages.get(0).title().shown() : name + MarkSheets.SUFFIX;
-        String html = MeetingPage.document(title, pages);
-        if (!Files.exists(file) || !FileAccess.read(file).equals(html)) {
-            FileAccess.writeDurably(file, html);
-        }
+        JsonFiles.writeText(file, MeetingPage.document(title, pages));
     }
 
     /** Writes a sheet for the students whom none has, and returns the keys of those who have marks. */
@@ -225,23 +208,18 @@ final class ClassHuntCommand extends Subcommand {
     }
 
     private SubmissionResult resultOf(Row row) {
-        return Optional.ofNullable(row.choices().get(name))
-                .filter(choice -> row.grades().get(name).state() != LabGrade.State.EXCUSED)
-                .flatMap(Choice::result)
-                .filter(SubmissionResult::isVerdict)
-                .orElse(null);
+        return row.verdict(name).orElse(null);
     }
 
     private boolean canHunt(Row row) {
         SubmissionResult result = resultOf(row);
-        if (result != null && !Meetings.usableSteps(result).isEmpty()) {
+        if (result == null || result.status() != SubmissionResult.Status.GRADED) {
+            problems.add(row.who() + ": " + String.join(", ", row.grade(name).remarks()));
+        } else if (Meetings.usableSteps(result).isEmpty()) {
+            problems.add(row.who() + ": the code passes no step, not even in part");
+        } else {
             return true;
         }
-        boolean isGraded = result != null && result.status() == SubmissionResult.Status.GRADED;
-        problems.add(row.who() + ": "
-                + (isGraded
-                        ? "the code passes no step, not even in part"
-                        : String.join(", ", row.grades().get(name).remarks())));
         return false;
     }
 

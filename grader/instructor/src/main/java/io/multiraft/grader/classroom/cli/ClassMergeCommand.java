@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.ResultMerge;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
-import io.multiraft.grader.classroom.table.Standing;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
@@ -32,38 +33,26 @@ final class ClassMergeCommand extends Subcommand {
     @Override
     public Integer call() {
         ResultFolder results = options.results();
-        ClassState state = new ClassState(results, this::printNotice);
+        ClassState state = options.state();
         ResultMerge merge = new ResultMerge(results);
         GradeTable table = sources.isEmpty() ? state.table(results.readGraded()) : merge(merge, results, state);
         if (sources.isEmpty()) {
             state.printOutdated(table);
         }
-        List<String> missing = table.labs().stream()
-                .flatMap(lab -> table.rows().stream()
-                        .filter(row -> lacksResult(row, lab))
-                        .map(row -> lab + ": " + row.name()))
-                .toList();
-        merge.conflicts().forEach(each -> printLine("different results, the first one was kept: " + each));
-        merge.otherOptions().forEach(each -> printLine("different settings, the first ones were kept: " + each));
-        missing.forEach(each -> printLine("no result: " + each));
+        ListMultimap<String, Row> missing = LinkedListMultimap.create();
+        for (String lab : table.labs()) {
+            missing.putAll(lab, table.rowsWhere(lab, each -> each.computed().isOpen() && each.lacksVerdict()));
+        }
+        merge.differences().forEach(this::printLine);
+        missing.forEach((lab, row) -> printLine("no result: " + lab + ": " + row.name()));
         printLine(
                 missing.isEmpty()
                         ? "All submissions have a result."
                         : "Submissions that are not graded yet: " + missing.size() + ". To grade them, run:");
-        table.labs().stream()
-                .filter(lab -> table.rows().stream().anyMatch(row -> lacksResult(row, lab)))
+        missing.keySet()
                 .forEach(lab -> printLine("  " + table.semester().lab(lab).commandToFinish()));
-        return missing.isEmpty()
-                        && merge.conflicts().isEmpty()
-                        && merge.otherOptions().isEmpty()
-                        && !table.holdsGradeIn(table.labs())
-                ? ExitCode.OK
-                : ExitCode.FAILURE;
-    }
-
-    private static boolean lacksResult(Row row, String lab) {
-        Standing standing = row.standings().get(lab);
-        return standing.computed().isOpen() && standing.lacksVerdict();
+        boolean isSettled = missing.isEmpty() && merge.differences().isEmpty() && !table.holdsGradeIn(table.labs());
+        return isSettled ? ExitCode.OK : ExitCode.FAILURE;
     }
 
     private GradeTable merge(ResultMerge merge, ResultFolder results, ClassState state) {
@@ -74,14 +63,11 @@ final class ClassMergeCommand extends Subcommand {
                 .distinct()
                 .toList();
         results.change(() -> {
-            Semester united = results.read();
-            state.beforeChange(united, labs);
-            for (Map.Entry<ResultFolder, Semester> source : semesters.entrySet()) {
-                united = merge.united(united, source.getKey(), source.getValue());
-            }
-            merge.store(united, semesters);
+            Semester stored = results.read();
+            state.beforeChange(stored, labs);
+            merge.add(stored, semesters);
         });
         // the merge may have brought the rules
-        return new ClassState(results, this::printNotice).finish(labs, accepted, this::printLine);
+        return options.state().finish(labs, accepted);
     }
 }

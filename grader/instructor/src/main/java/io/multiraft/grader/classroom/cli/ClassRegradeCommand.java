@@ -49,29 +49,24 @@ final class ClassRegradeCommand extends Subcommand {
     @ParentCommand
     private ClassCommand parent;
 
-    private ResultFolder results;
     private GradeTable table;
     private CodeGrader grader;
 
     @Override
     public Integer call() {
-        results = options.results();
+        ResultFolder results = options.results();
         results.readGraded(); // so that a wrong folder is not created
-        ClassState state = new ClassState(results, this::printNotice);
+        ClassState state = options.state();
         table = results.update(() -> state.table(results.read()));
         GradedAssignment record = table.semester().lab(lab == null ? onlyLab() : lab);
         List<Choice> team = team(record.name());
         Choice choice = team.get(0);
         SortedMap<String, byte[]> code = code(record, team);
-        LabOptions chosen = gradingOptions.over(record.facts()
-                .options()
-                .with(Iterables.getLast(choice.attempt().revisions()).settings()));
+        LabOptions chosen = gradingOptions.over(
+                record.options().with(choice.attempt().revisions().getLast().settings()));
         ClassState.requireNoAddedPoints(
-                table,
-                record.name(),
-                row -> row.choices().containsKey(record.name())
-                        && team.contains(row.choices().get(record.name())));
-        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(chosen, ClassGradingOptions.NO_SANDBOX);
+                table, record.name(), row -> team.contains(row.choices().get(record.name())));
+        Sandbox.Mode sandbox = state.sandboxFor(chosen, "");
         printLine("grading " + record.name() + " of "
                 + team.stream().map(Choice::submission).collect(Collectors.joining(" + ")) + " again");
         grader = parent.grader(record.name());
@@ -82,7 +77,7 @@ final class ClassRegradeCommand extends Subcommand {
                     "the grader or the course has changed since this submission was graded, and the regrade uses today's;"
                             + " to grade as then, repeat this command in a clone of that time, with --results");
         }
-        SubmissionResult result = grader.grade(code, chosen, sandbox);
+        SubmissionResult result = grader.tests().run(code, chosen, sandbox);
         printLine("before  " + choice.result().map(SubmissionResult::summary).orElse("not graded yet"));
         printLine("now     " + result.summaryWithLayers());
         if (!result.isVerdict()) {
@@ -91,27 +86,26 @@ final class ClassRegradeCommand extends Subcommand {
             return ExitCode.INTERNAL_ERROR;
         }
         results.change(() -> store(result, code, team, state));
-        state.finish(List.of(record.name()), new AcceptOption(), this::printLine);
+        state.finish(List.of(record.name()), new AcceptOption());
         return ExitCode.OK;
     }
 
     private void store(SubmissionResult result, SortedMap<String, byte[]> code, List<Choice> team, ClassState state) {
-        Semester semester = results.read();
+        Semester semester = state.results().read();
         state.beforeChange(semester, List.of(result.lab()));
         GradedAssignment record = semester.lab(result.lab());
         Revision revision = Revision.of(record.store().add(code), result.settings(), why);
         record.store().addGrader(grader);
         record.store().add(revision, result);
-        results.write(record.regraded(team.stream().map(Choice::attempt).toList(), revision));
+        state.results().write(record.regraded(team.stream().map(Choice::attempt).toList(), revision));
     }
 
     /** The lab whose code was corrected. Without a correction, the student must have only one. */
     private String onlyLab() {
         List<String> labs =
                 table.labs().stream().filter(each -> choice(each).isPresent()).toList();
-        List<String> corrected = labs.stream()
-                .filter(each -> !corrected(each, team(each)).isEmpty())
-                .toList();
+        List<String> corrected =
+                labs.stream().filter(each -> corrected(team(each)).isPresent()).toList();
         if (corrected.size() > 1) {
             throw new IllegalArgumentException("the code of " + who
                     + " was corrected in several labs; choose one with --lab " + String.join(" or --lab ", corrected));
@@ -125,7 +119,7 @@ final class ClassRegradeCommand extends Subcommand {
 
     private Optional<Choice> choice(String each) {
         return table.named(who, each).stream()
-                .flatMap(row -> Stream.ofNullable(row.choices().get(each)))
+                .flatMap(row -> row.choice(each).stream())
                 .findFirst();
     }
 
@@ -134,45 +128,39 @@ final class ClassRegradeCommand extends Subcommand {
         Choice own = choice(each)
                 .orElseThrow(() -> new IllegalArgumentException("there is no result of " + who + " for " + each
                         + (table.named(who, each).isEmpty() ? table.suggestion(who) : "")));
-        String team = own.arrival().team();
-        return Stream.concat(
-                        Stream.of(own),
-                        table.choices(each).values().stream()
-                                .filter(other -> team != null
-                                        && team.equals(other.arrival().team())
-                                        && Objects.equals(
-                                                own.attempt().code(),
-                                                other.attempt().code())))
-                .distinct()
-                .toList();
+        String code = own.attempt().code();
+        Stream<Choice> members = table.choices(each).values().stream()
+                .filter(other -> own.team() != null && own.team().equals(other.team()))
+                .filter(other -> Objects.equals(code, other.attempt().code()));
+        return Stream.concat(Stream.of(own), members).distinct().toList();
     }
 
-    private List<Choice> corrected(String each, List<Choice> team) {
+    /** The first member of {@code team} whose code the instructor has corrected. */
+    private static Optional<Choice> corrected(List<Choice> team) {
         return team.stream()
                 .filter(member ->
-                        results.copies(each).correction(member.submission()).isPresent())
-                .toList();
+                        member.lab().copies().correction(member.submission()).isPresent())
+                .findFirst();
     }
 
     private SortedMap<String, byte[]> code(GradedAssignment record, List<Choice> team) {
         Attempt attempt = team.get(0).attempt();
-        WorkingCopies copies = results.copies(record.name());
-        Optional<Choice> corrected = corrected(record.name(), team).stream().findFirst();
+        WorkingCopies copies = record.copies();
+        Optional<Choice> corrected = corrected(team);
         if (attempt.code() == null) {
+            String reason = attempt.rejection() == null
+                    ? ""
+                    : " (" + attempt.rejection().reason() + ")";
             throw new IllegalArgumentException("no code of " + record.name() + " was found in the submission of " + who
-                    + (attempt.rejection() == null
-                            ? ""
-                            : " (" + attempt.rejection().reason() + ")")
-                    + "; replace it in the download of " + record.name() + ", and grade that download again");
+                    + reason + "; replace it in the download of " + record.name() + ", and grade that download again");
         } else if (corrected.isPresent() && !copies.isCurrent(corrected.get())) {
-            throw new IllegalArgumentException(
-                    "by your rules, " + attempt.arrival().file() + " counts now, but "
-                            + copies.sources(corrected.get().submission())
-                            + " has another attempt; run " + record.commandToFinish() + ", and then correct the code");
+            throw new IllegalArgumentException("by your rules, " + attempt.file() + " counts now, but "
+                    + copies.sources(corrected.get().submission())
+                    + " has another attempt; run " + record.commandToFinish() + ", and then correct the code");
         }
+        String stored = attempt.revisions().getLast().code();
         return corrected
                 .flatMap(member -> copies.correction(member.submission()))
-                .orElseGet(
-                        () -> record.store().code(attempt.revisions().getLast().code()));
+                .orElseGet(() -> record.store().code(stored));
     }
 }

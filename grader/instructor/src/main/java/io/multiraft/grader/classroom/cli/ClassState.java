@@ -2,8 +2,8 @@
 package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.GradedAssignment;
+import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.MeetingKeys;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
@@ -12,19 +12,25 @@ import io.multiraft.grader.classroom.table.GradeRecord;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.classroom.table.LabGrade;
+import io.multiraft.grader.classroom.table.Notes;
 import io.multiraft.grader.classroom.table.OpenGrades;
 import io.multiraft.grader.classroom.table.OutdatedWork;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.report.ShellWords;
+import io.multiraft.grader.run.Sandbox;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The grades of a results folder, and the record of those that were returned. */
@@ -33,16 +39,16 @@ final class ClassState {
     private final Path rulesFile;
     private final GradingRules rules;
     private final GradeRecord record;
+    private final Consumer<String> out;
     private final Consumer<String> notices;
     private final Course course = Course.of(LabHome.path());
 
-    /** With the rules of the folder. */
-    ClassState(ResultFolder results, Consumer<String> notices) {
-        this(results, /* otherRules= */ null, notices);
-    }
+    /** By whether the instructor allows to go on without a sandbox. */
+    private final Map<Boolean, Sandbox.Mode> sandboxes = new ConcurrentHashMap<>();
 
-    /** With the rules in the file {@code otherRules}, unless that is null. */
-    ClassState(ResultFolder results, Path otherRules, Consumer<String> notices) {
+    /** With the rules in the file {@code otherRules}, or with those of the folder if that is null. */
+    ClassState(ResultFolder results, Path otherRules, Consumer<String> out, Consumer<String> notices) {
+        this.out = out;
         this.results = results;
         this.notices = notices;
         rulesFile = Objects.requireNonNullElse(otherRules, results.rulesFile());
@@ -65,6 +71,24 @@ final class ClassState {
         return course;
     }
 
+    /**
+     * The sandbox mode for all submissions. It is checked only once. If the sandbox works now, this mode requires it, so that it
+     * cannot fail unnoticed later.
+     *
+     * @param command the command that stores the choice to go on without a sandbox; empty if it is the running one
+     * @throws IllegalArgumentException if it does not work, and the instructor has not allowed this
+     */
+    Sandbox.Mode sandboxFor(LabOptions options, String command) {
+        if (!options.isolated()) {
+            return Sandbox.Mode.OFF;
+        }
+        return sandboxes.computeIfAbsent(options.allowsNoSandbox(), isOptional -> {
+            String way = (command + " --no-require-sandbox").strip();
+            Sandbox sandbox = Sandbox.create(isOptional ? Sandbox.Mode.AUTO : Sandbox.Mode.REQUIRE, way);
+            return sandbox.warning().isEmpty() ? Sandbox.Mode.REQUIRE : Sandbox.Mode.OFF;
+        });
+    }
+
     /** Writes the files of a command that also reads {@code roster}, which may be null. */
     OutputFiles outputFiles(Path roster) {
         return new OutputFiles(results, rulesFile, roster);
@@ -78,7 +102,17 @@ final class ClassState {
     /** The table to show or to return, with all notes. */
     GradeTable completeTable(Semester semester) {
         GradeTable table = GradeTable.of(semester, rules, record, course);
-        return OutdatedWork.addedTo(table.withNotes(heldNotes(table)), LabHome.path(), results);
+        Notes outdated = outdated(table).notes();
+        return table.with(heldNotes(table), List.of()).with(outdated.decisions(), outdated.details());
+    }
+
+    /** The same for the stored facts. */
+    GradeTable completeTable() {
+        return completeTable(results.readGraded());
+    }
+
+    private OutdatedWork outdated(GradeTable table) {
+        return new OutdatedWork(LabHome.path(), results, table);
     }
 
     /** Consent is asked for once the new grade is known. Until then, the note about the open grade says what to do. */
@@ -109,19 +143,21 @@ final class ClassState {
      *
      * @throws IllegalArgumentException if a correction has added points to a result that would be replaced
      */
-    void accept(AcceptOption option, Semester semester, List<String> labs, Consumer<String> out) {
+    void accept(AcceptOption option, Semester semester, List<String> labs, Consumer<String> lines) {
         if (!option.isUsed()) {
             return;
         }
         GradeTable table = table(semester);
-        Map<String, Predicate<Row>> accepted = Maps.toMap(
-                labs,
-                lab -> option.acceptedIn(table, lab)
-                        .and(row -> row.standings().get(lab).isHeld()));
-        accepted.forEach((lab, isAccepted) -> requireNoAddedPoints(
-                table, lab, isAccepted.and(row -> row.standings().get(lab).replacesCorrectedResult())));
+        Map<String, Predicate<Row>> accepted = new LinkedHashMap<>();
+        for (String lab : labs) {
+            accepted.put(
+                    lab,
+                    option.acceptedIn(table, lab).and(row -> row.standing(lab).isHeld()));
+            requireNoAddedPoints(
+                    table, lab, accepted.get(lab).and(row -> row.standing(lab).replacesCorrectedResult()));
+        }
         accepted.forEach((lab, isAccepted) -> {
-            table.rows().stream().filter(isAccepted).forEach(row -> out.accept("accepted: " + row.changeIn(lab)));
+            table.rows().stream().filter(isAccepted).forEach(row -> lines.accept("accepted: " + row.changeIn(lab)));
             record.write(table, lab, isAccepted);
         });
         GradeTable after = table(semester);
@@ -130,14 +166,12 @@ final class ClassState {
 
     /** Stops a command that would replace the results of the rows {@code replaced} beneath a correction that adds points. */
     static void requireNoAddedPoints(GradeTable table, String lab, Predicate<Row> replaced) {
+        Function<LabGrade, String> percent = grade -> grade.percent()
+                .map(" (percent = %s keeps today's grade)"::formatted)
+                .orElse("");
         List<String> corrected = table.rows().stream()
-                .filter(row -> row.grades().get(lab).hasAddedPoints() && replaced.test(row))
-                .map(row -> row.who() + " in " + lab
-                        + row.grades()
-                                .get(lab)
-                                .percent()
-                                .map(percent -> " (percent = " + percent + " keeps today's grade)")
-                                .orElse(""))
+                .filter(row -> row.grade(lab).hasAddedPoints() && replaced.test(row))
+                .map(row -> row.who() + " in " + lab + percent.apply(row.grade(lab)))
                 .toList();
         if (!corrected.isEmpty()) {
             throw new IllegalArgumentException(
@@ -153,57 +187,53 @@ final class ClassState {
      */
     GradeTable beforeChange(Semester semester, Collection<String> labs) {
         GradeTable table = table(semester);
-        for (GradedAssignment lab : semester.labs().values()) {
+        semester.labs().forEach((name, lab) -> {
             boolean isUnrecorded = !lab.facts().choosesBest() && !record.has(lab);
-            record.add(
-                    table,
-                    lab.name(),
-                    row -> isUnrecorded || row.grades().get(lab.name()).hasAddedPoints());
-            if (labs.contains(lab.name()) && Files.exists(lab.store().huntFolder())) {
+            record.add(table, name, row -> isUnrecorded || row.grade(name).hasAddedPoints());
+            if (labs.contains(name) && Files.exists(lab.store().huntFolder())) {
                 lab.marks().ifReadable(table.names()).ifPresent(marks -> remember(lab, marks, table));
             }
-        }
+        });
         return table;
     }
 
     private static void remember(GradedAssignment lab, Map<String, MarkSheets.Marks> marks, GradeTable table) {
         MeetingKeys keys = new MeetingKeys(lab);
-        for (GradeTable.Row row : table.rows()) {
-            MarkSheets.Marks own = marks.get(row.name());
-            keys.remember(
-                    row.name(),
-                    own == null ? Map.of() : own.points(),
-                    row.choices().get(lab.name()));
+        for (Row row : table.rows()) {
+            Map<String, Double> points =
+                    marks.containsKey(row.name()) ? marks.get(row.name()).points() : Map.of();
+            keys.remember(row.name(), points, row.choices().get(lab.name()));
         }
     }
 
     void printOutdated(GradeTable table) {
-        OutdatedWork.notes(LabHome.path(), results, table).forEach(notices);
+        outdated(table).notes().decisions().forEach(notices);
     }
 
     /**
      * Ends a command that has changed the facts of {@code labs}. It accepts changes of these and all later assignments, brings
      * the working copies up to date, and prints what has changed, and what is held, open or outdated.
      */
-    GradeTable finish(Collection<String> labs, AcceptOption option, Consumer<String> out) {
+    GradeTable finish(Collection<String> labs, AcceptOption option) {
         return results.update(() -> {
             Semester semester = results.read();
             accept(option, semester, semester.from(labs), out);
             GradeTable table = table(semester);
             labs.forEach(lab -> updateCopies(table, lab));
-            printChanges(table, out);
+            printChanges(table);
             table.labs().stream()
                     .filter(lab -> labs.contains(lab) || table.holdsGradeIn(List.of(lab)))
                     .forEach(lab -> OpenGrades.notes(lab, table.rows()).forEach(notices));
             heldNotes(table).forEach(notices);
-            printOutdated(table);
-            OutdatedWork.uncheckedMeetings(results, table).forEach(notices);
+            OutdatedWork outdated = outdated(table);
+            outdated.notes().decisions().forEach(notices);
+            outdated.uncheckedMeetings().forEach(notices);
             return table;
         });
     }
 
     /** Lists the grades that are no longer the returned ones. */
-    static void printChanges(GradeTable table, Consumer<String> out) {
+    void printChanges(GradeTable table) {
         List<String> changes = table.changes(standing -> !standing.isHeld());
         if (!changes.isEmpty()) {
             out.accept("changed grades, to be returned again: " + changes.size());
@@ -212,6 +242,6 @@ final class ClassState {
     }
 
     void updateCopies(GradeTable table, String lab) {
-        results.copies(lab).update(table.choices(lab), table.semester().lab(lab).store());
+        results.copies(lab).update(table.choices(lab));
     }
 }

@@ -65,8 +65,8 @@ final class ClassTableCommand extends Subcommand {
             throw new IllegalArgumentException(
                     "--lab, --column, --out-of and --roster describe the file for the platform; add --gradebook FILE");
         }
-        ClassState state = options.state(this::printNotice);
-        GradeTable table = state.completeTable(state.results().readGraded());
+        ClassState state = options.state();
+        GradeTable table = state.completeTable();
         if (lab != null) {
             table.column(lab);
         }
@@ -74,17 +74,17 @@ final class ClassTableCommand extends Subcommand {
         if (accepted.isUsed() || Stream.of(gradebook, csv, html, xlsx).anyMatch(Objects::nonNull)) {
             state.results().change(() -> write(state));
         } else {
-            print(table, List.of(), table.notes());
+            print(state, table, List.of(), table.notes());
         }
         return ExitCode.OK;
     }
 
-    private void print(GradeTable table, List<String> choices, List<String> notes) {
+    private void print(ClassState state, GradeTable table, List<String> choices, List<String> notes) {
         TextTable.lines(table).forEach(this::printLine);
         if (!choices.isEmpty() || !table.changes(standing -> !standing.isHeld()).isEmpty()) {
             printLine("");
         }
-        ClassState.printChanges(table, this::printLine);
+        state.printChanges(table);
         choices.forEach(this::printLine);
         out().flush();
         notes.forEach(this::printNotice);
@@ -109,8 +109,10 @@ final class ClassTableCommand extends Subcommand {
         if (gradebook != null) {
             GradebookRequest request =
                     new GradebookRequest(lab, column, outOf, export, accepted.namedIn(table, assignment));
-            Gradebook book = new Gradebook(table, request, choices::add, notes::add);
+            Gradebook book = new Gradebook(table, request);
             String text = book.csv();
+            book.notes().details().forEach(detail -> choices.add(detail.text()));
+            notes.addAll(book.notes().decisions());
             labs.stream()
                     .map(semester::lab)
                     .filter(updated ->
@@ -120,7 +122,7 @@ final class ClassTableCommand extends Subcommand {
             book.record();
             files.write(gradebook, text);
         }
-        print(table, choices, notes);
+        print(state, table, choices, notes);
         if (csv != null || html != null || xlsx != null) {
             state.recordAsReturned(table, table.labs());
         }
@@ -140,11 +142,10 @@ final class ClassTableCommand extends Subcommand {
         if (roster == null || semester.roster().isEmpty()) {
             return null;
         }
-        Roster export = semester.recognised(
-                RosterReader.read(roster, semester.roster().get().namedColumns(), this::printLine),
-                Objects.requireNonNullElse(lab, assignment));
-        if (Collections.disjoint(
-                export.byKey().keySet(), semester.roster().get().byKey().keySet())) {
+        Roster today = semester.roster().get();
+        Roster read = RosterReader.read(roster, today.namedColumns(), this::printLine);
+        Roster export = semester.recognised(read, Objects.requireNonNullElse(lab, assignment));
+        if (Collections.disjoint(export.byKey().keySet(), today.byKey().keySet())) {
             throw new IllegalArgumentException(
                     roster + " lists no student of this class; name the export of this course");
         }

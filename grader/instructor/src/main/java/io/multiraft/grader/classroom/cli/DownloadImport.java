@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.multiraft.grader.classroom.AssignmentFacts;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeGrader;
 import io.multiraft.grader.classroom.GradedAssignment;
@@ -11,7 +12,6 @@ import io.multiraft.grader.classroom.Registration;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
-import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.AssignedFiles;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.DownloadContents;
@@ -24,15 +24,19 @@ import io.multiraft.grader.submission.Scope;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
-/** Adds a download, a roster and settings to the facts of one assignment: all of them, or nothing. It decides no grade. */
-final class DownloadImport {
+/**
+ * Adds a download, a roster and settings to the facts of one assignment: all of them, or nothing. It decides no grade.
+ *
+ * @param contents {@link DownloadContents#NONE} until the download is {@linkplain #read read}
+ */
+record DownloadImport(Request request, Optional<Roster> roster, ClassState state, DownloadContents contents) {
     static final String NEW_CLASS =
             "to begin a new class, such as next year's, move the results folder away, or name another one with --results";
 
@@ -42,94 +46,76 @@ final class DownloadImport {
             RosterOptions rosterOptions,
             ClassGradingOptions options,
             boolean changesSettings,
-            Instant time) {}
+            Instant time,
+            Scope scope,
+            CodeGrader grader) {}
 
-    private final Request request;
-    private final ClassState state;
-    private final Scope scope;
-    private final String lab;
-    private final CodeGrader grader;
-    private final Optional<Roster> roster;
-    private DownloadContents contents = DownloadContents.NONE;
-    private List<AssignedFile> decided = List.of();
-
-    DownloadImport(Request request, Optional<Roster> roster, ClassState state, Scope scope, CodeGrader grader) {
-        this.request = request;
-        this.roster = roster;
-        this.state = state;
-        this.scope = scope;
-        this.grader = grader;
-        lab = scope.assignment().name();
+    private String lab() {
+        return request.scope().assignment().name();
     }
 
-    Instant time() {
-        return request.time();
-    }
-
-    DownloadContents contents() {
-        return contents;
+    private DownloadImport with(DownloadContents other) {
+        return new DownloadImport(request, roster, state, other);
     }
 
     /** Reads the download. Of a Git repository, it reads the checkout, and then the commits that are candidates. */
-    void read(Semester stored) {
-        GradedAssignment assignment = withRoster(stored).lab(lab);
-        UploadReader reader = new UploadReader(state.results().nameOf(request.download()), scope, request.time());
+    DownloadImport read(Semester stored) {
+        GradedAssignment assignment = withRoster(stored).lab(lab());
+        UploadReader reader =
+                new UploadReader(state.results().nameOf(request.download()), request.scope(), request.time());
         try (Download download = new Download(request.download())) {
-            if (assignment.roster().isEmpty()) {
-                contents = DownloadContents.byFileNames(download, assignment.files(), reader);
-            } else {
-                StudentIndex index = new StudentIndex(assignment.roster().get());
-                Map<String, String> storedFiles = new HashMap<>();
-                assignment
-                        .facts()
-                        .attempts()
-                        .forEach(attempt -> storedFiles.putAll(attempt.origin().files()));
-                AssignedFiles owners = new AssignedFiles(
-                        assignment.facts().assignments(),
-                        request.rosterOptions().assigned(index),
-                        storedFiles);
-                contents = DownloadContents.byRoster(download, index, owners, reader);
-                decided = owners.decided();
-            }
-            if (state.rules().deadlines().containsKey(lab)) {
-                contents = contents.withCommits(unreadCommits(state.table(appliedTo(stored))), scope);
-            }
+            DownloadImport checkouts = with(
+                    assignment.roster().isEmpty()
+                            ? DownloadContents.byFileNames(download, assignment.files(), reader)
+                            : readByRoster(download, assignment.facts(), reader));
+            return state.rules().deadlines().containsKey(lab()) ? checkouts.withCandidateCommits(stored) : checkouts;
         }
     }
 
-    private SetMultimap<String, Commit> unreadCommits(GradeTable table) {
+    private DownloadContents readByRoster(Download download, AssignmentFacts facts, UploadReader reader) {
+        StudentIndex index = new StudentIndex(facts.roster());
+        Map<String, String> storedFiles = new HashMap<>();
+        facts.attempts().forEach(attempt -> storedFiles.putAll(attempt.origin().files()));
+        AssignedFiles owners =
+                new AssignedFiles(facts.assignments(), request.rosterOptions().assigned(index), storedFiles);
+        return DownloadContents.byRoster(download, index, owners, reader);
+    }
+
+    private DownloadImport withCandidateCommits(Semester stored) {
         SetMultimap<String, Commit> commits = HashMultimap.create();
-        table.rows().stream()
-                .flatMap(row -> row.standings().get(lab).toGrade().stream())
+        state.table(appliedTo(stored)).rows().stream()
+                .flatMap(row -> row.standing(lab()).toGrade().stream())
                 .filter(attempt -> attempt.code() == null && attempt.origin().commit() != null)
-                .forEach(attempt ->
-                        commits.put(attempt.arrival().file(), attempt.origin().commit()));
-        return commits;
+                .forEach(attempt -> commits.put(attempt.file(), attempt.origin().commit()));
+        return with(contents.withCommits(commits, request.scope()));
     }
 
     private Semester withRoster(Semester stored) {
         Semester semester = stored.inOrder(state.course().namesInFile());
-        return request.rosterOptions()
-                .apply(semester, state.results().labOrNew(semester, lab, grader.defaultSchedules()), roster);
+        GradedAssignment own =
+                state.results().labOrNew(semester, lab(), request.grader().defaultSchedules());
+        return roster.isEmpty() ? semester.with(own) : request.rosterOptions().apply(semester, own, roster.get());
     }
 
     /** The facts {@code stored} with this import. Nothing is written. */
     Semester appliedTo(Semester stored) {
+        return appliedTo(stored, downloadMillis());
+    }
+
+    private Semester appliedTo(Semester stored, long downloadMillis) {
         Semester semester = withRoster(stored);
-        GradedAssignment assignment = semester.lab(lab);
-        LabOptions options = request.options().over(assignment.facts().options());
-        List<String> differences = assignment.facts().options().differencesTo(options);
-        boolean hasResults = assignment.facts().attempts().stream()
-                .flatMap(attempt -> attempt.revisions().stream())
-                .anyMatch(assignment.store()::hasVerdict);
+        GradedAssignment assignment = semester.lab(lab());
+        LabOptions options = request.options().over(assignment.options());
+        List<String> differences = assignment.options().differencesTo(options);
+        boolean hasResults = assignment.facts().revisions().stream().anyMatch(assignment.store()::hasVerdict);
         if (!differences.isEmpty() && hasResults && !request.changesSettings()) {
-            throw new IllegalArgumentException("the results of " + lab + " in "
+            throw new IllegalArgumentException("the results of " + lab() + " in "
                     + state.results().root() + " were graded with " + String.join(" and ", differences)
                     + "; leave these options out to keep this, or add --change-settings to grade everybody again; "
                     + NEW_CLASS);
         }
-        return semester.with(new Registration(assignment, contents, decided, options, grader, scope)
-                .result(downloadMillis(), request.changesSettings() || !differences.isEmpty()));
+        return semester.with(new Registration(assignment, contents, options, request.grader(), request.scope())
+                .result(downloadMillis, request.changesSettings() || !differences.isEmpty()));
     }
 
     /** An archive is as old as its file. A folder may have been updated in place just now. */
@@ -142,32 +128,29 @@ final class DownloadImport {
 
     /** Stores all facts and all code before the first test runs, so that an interruption leaves gaps and no outdated grades. */
     void store() {
+        String lab = lab();
         ResultFolder results = state.results();
         Semester stored = results.read(); // another process may have added to it
         Semester semester = appliedTo(stored);
         GradeTable before = state.beforeChange(stored, List.of(lab));
         GradedAssignment assignment = semester.lab(lab);
         if (request.changesSettings() && stored.labs().containsKey(lab)) {
-            Settings today = assignment.facts().options().settings(grader.version());
+            Settings today = assignment.options().settings(request.grader().version());
+            Predicate<Choice> isReplaced = choice -> choice.result()
+                    .filter(result -> result.wouldBeReplacedBy(today))
+                    .isPresent();
             ClassState.requireNoAddedPoints(
-                    before,
-                    lab,
-                    row -> Optional.ofNullable(row.choices().get(lab))
-                            .flatMap(Choice::result)
-                            .filter(result -> result.dependsOnSettings() && !today.equals(result.settings()))
-                            .isPresent());
+                    before, lab, row -> row.choice(lab).filter(isReplaced).isPresent());
         }
         results.createFolderOf(lab);
-        results.addInputs(Stream.of(
-                        Stream.ofNullable(request.download()),
-                        request.rosterOptions().files().stream(),
-                        request.options().seedFile().stream())
-                .flatMap(Function.identity())
-                .toList());
+        List<Path> inputs = new ArrayList<>(request.rosterOptions().files());
+        Optional.ofNullable(request.download()).ifPresent(inputs::add);
+        request.options().seedFile().ifPresent(inputs::add);
+        results.addInputs(inputs);
         contents.handIns()
                 .filter(handIn -> handIn.code() != null)
                 .forEach(handIn -> assignment.store().add(handIn.code().files()));
-        assignment.store().addGrader(grader);
+        assignment.store().addGrader(request.grader());
         semester.roster().ifPresent(results::writeRoster);
         results.writeOrder(semester);
         if (!isRepetition(before, assignment)) {
@@ -178,12 +161,15 @@ final class DownloadImport {
 
     /** Whether only the time of the download is new, and no student without an upload waits for it. */
     private boolean isRepetition(GradeTable before, GradedAssignment now) {
+        String lab = lab();
         GradedAssignment old = before.semester().labs().get(lab);
-        return old != null
-                && old.facts().isSameApartFromTime(now.facts())
-                && old.submissions().equals(now.submissions())
+        if (old == null || !old.submissions().equals(now.submissions())) {
+            return false;
+        }
+        Semester withOldTime = appliedTo(before.semester(), /* downloadMillis= */ 0);
+        return old.facts().equals(withOldTime.lab(lab).facts())
                 && before.rows().stream()
-                        .noneMatch(row -> !row.choices().containsKey(lab)
-                                && row.grades().get(lab).isOpen());
+                        .filter(row -> row.grade(lab).isOpen())
+                        .allMatch(row -> row.choice(lab).isPresent());
     }
 }

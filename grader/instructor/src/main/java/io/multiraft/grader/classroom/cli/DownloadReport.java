@@ -2,10 +2,12 @@
 package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.MisnamedUploads;
+import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
@@ -13,7 +15,6 @@ import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.submission.UploadDetails;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,10 +42,8 @@ final class DownloadReport {
         this.misnamed = misnamed;
         students = table.semester().rosterOf(lab).map(Roster::byKey).orElse(Map.of());
         choices = table.computedChoices(lab);
-        undecided = table.rows().stream()
-                .filter(row -> row.standings().get(lab).computed().isOpen()
-                        && row.standings().get(lab).choice() != null)
-                .map(row -> row.standings().get(lab).choice().submission())
+        undecided = table.rowsWhere(lab, standing -> standing.computed().isOpen() && standing.choice() != null).stream()
+                .map(row -> row.standing(lab).choice().submission())
                 .collect(Collectors.toSet());
     }
 
@@ -86,27 +85,23 @@ final class DownloadReport {
     }
 
     private Stream<String> equalFiles() {
-        Map<String, String> files = new HashMap<>();
-        contents.handIns().forEach(handIn -> files.putAll(handIn.origin().files()));
-        contents.strays().forEach(stray -> files.put(stray.name(), stray.fingerprint()));
-        return Sets.difference(choices.keySet(), contents.names()).stream()
-                .flatMap(name -> Stream.of(choices.get(name).attempt())
-                        .filter(attempt -> attempt.origin().ownership() == Ownership.INSTRUCTOR
-                                && files.entrySet()
-                                        .containsAll(attempt.origin().files().entrySet()))
-                        .map(attempt ->
-                                who(List.of(name)) + "  " + attempt.origin().download() + "/"
-                                        + attempt.arrival().file()));
+        Set<Map.Entry<String, String>> files = contents.allFiles().entrySet();
+        return Sets.difference(choices.keySet(), contents.names()).stream().flatMap(name -> {
+            Attempt attempt = choices.get(name).attempt();
+            Origin origin = attempt.origin();
+            boolean isEqual = origin.ownership() == Ownership.INSTRUCTOR
+                    && files.containsAll(origin.files().entrySet());
+            return isEqual
+                    ? Stream.of(who(List.of(name)) + "  " + origin.download() + "/" + attempt.file())
+                    : Stream.empty();
+        });
     }
 
     private void section(String title, BiFunction<DownloadContents.Group, Choice, String> entry) {
-        section(
-                title,
-                contents.groups().stream()
-                        .flatMap(group -> Stream.of(entry.apply(
-                                        group, choices.get(group.names().get(0))))
-                                .filter(text -> !text.isEmpty())
-                                .map(text -> who(group.names()) + "  " + text)));
+        section(title, contents.groups().stream().flatMap(group -> {
+            String text = entry.apply(group, choices.get(group.names().get(0)));
+            return text.isEmpty() ? Stream.empty() : Stream.of(who(group.names()) + "  " + text);
+        }));
     }
 
     private void section(String title, Stream<String> entries) {
@@ -124,10 +119,10 @@ final class DownloadReport {
     }
 
     private static boolean isIn(DownloadContents.Group group, Choice choice) {
+        String code = choice.attempt().code();
         return group.attempts().stream()
                 .anyMatch(handIn -> Objects.equals(
-                        handIn.code() == null ? null : handIn.code().hash(),
-                        choice.attempt().code()));
+                        code, handIn.code() == null ? null : handIn.code().hash()));
     }
 
     private static String files(DownloadContents.Group group, Choice choice) {

@@ -2,14 +2,15 @@
 package io.multiraft.grader.classroom.cli;
 
 import io.multiraft.grader.classroom.Attempt;
+import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
+import io.multiraft.grader.classroom.Jobs;
 import io.multiraft.grader.classroom.Semester;
-import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.Label;
+import io.multiraft.grader.classroom.export.FeedbackPage;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
-import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.ZipArchives;
@@ -25,11 +26,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -51,34 +52,47 @@ final class FeedbackArchive {
     private final Map<String, Student> students;
     private final boolean hasWorksheet;
     private final Map<String, String> entries = new HashMap<>();
+
+    /** The rows whose pages the platform may show to the other members of a group. */
     private final Set<String> shared = new HashSet<>();
-    private final SortedMap<String, byte[]> files = new TreeMap<>();
+
+    /** Those that get a page. */
+    private final List<Row> rows;
+
     private final Set<String> notes = new TreeSet<>();
 
     /** Finds the names of the files, and rejects a lab of which nothing comes from these platforms. */
-    FeedbackArchive(GradedAssignment lab, String subject, List<Row> rows) {
+    FeedbackArchive(GradedAssignment lab, String subject, List<Row> all) {
         this.lab = lab;
         this.subject = subject;
         pageName = subject + "-feedback.html";
         students = lab.roster().map(Roster::byKey).orElse(Map.of());
         // with group folders, Moodle would take the number of a participant for that of a group
         hasWorksheet = lab.facts().attempts().stream().noneMatch(FeedbackArchive::isGroupFolder)
-                && lab.roster()
-                        .filter(roster -> roster.worksheet().isPresent()
-                                && lab.fitsWorksheet(roster).orElse(lab.facts().ownsRoster()))
-                        .isPresent();
-        rows.forEach(row -> inMoodle(row).or(() -> inCanvas(row)).ifPresent(name -> entries.put(row.name(), name)));
+                && lab.roster().flatMap(Roster::worksheet).isPresent()
+                && lab.fitsWorksheet(lab.facts().roster()).orElse(lab.facts().ownsRoster());
+        all.forEach(row -> inMoodle(row).or(() -> inCanvas(row)).ifPresent(name -> entries.put(row.name(), name)));
         if (entries.isEmpty()) {
             throw new IllegalArgumentException("an archive needs the numbers of Moodle or Canvas, but no download of "
                     + lab.name() + " has them; name a folder with --to");
-        } else if (entries.size() < rows.size()) {
+        } else if (entries.size() < all.size()) {
             notes.add("the archive has no page for those without an upload on the platform: "
-                    + rows.stream().filter(row -> !has(row)).map(Row::who).collect(Collectors.joining("; ")));
+                    + all.stream()
+                            .filter(row -> !entries.containsKey(row.name()))
+                            .map(Row::who)
+                            .collect(Collectors.joining("; ")));
         }
+        rows = all.stream()
+                .filter(row ->
+                        entries.containsKey(row.name()) && !row.grade(subject).isOpen())
+                // the page for a group has only the result of the tests
+                .filter(row -> !shared.contains(row.name())
+                        || row.choice(subject).flatMap(Choice::verdict).isPresent())
+                .toList();
     }
 
     private static boolean isGroupFolder(Attempt attempt) {
-        return attempt.origin().label().platform() == Label.Platform.MOODLE
+        return attempt.label().platform() == Label.Platform.MOODLE
                 && (attempt.origin().team() != null || attempt.origin().owners().size() > 1);
     }
 
@@ -86,14 +100,13 @@ final class FeedbackArchive {
         Optional<Attempt> upload = newestUpload(row, Label.Platform.MOODLE, attempt -> isOwn(attempt, row));
         if (upload.filter(FeedbackArchive::isGroupFolder).isPresent()) {
             share(row);
-            return upload.map(
-                    attempt -> inMoodle(row, attempt.origin().label().account()) + plain(row.name()) + "-" + pageName);
+            return upload.map(attempt -> inMoodle(row, attempt.label().account()) + plain(row.name()) + "-" + pageName);
         }
         return Optional.ofNullable(students.get(row.name()))
                 .filter(student -> hasWorksheet)
                 .map(MoodleWorksheet::participant)
                 .filter(number -> !number.isEmpty())
-                .or(() -> upload.map(attempt -> attempt.origin().label().account()))
+                .or(() -> upload.map(attempt -> attempt.label().account()))
                 .map(number -> inMoodle(row, number) + pageName);
     }
 
@@ -103,41 +116,35 @@ final class FeedbackArchive {
 
     /** The members of a group in Canvas have the same files. */
     private Optional<String> inCanvas(Row row) {
+        Student student = students.get(row.name());
         Optional<String> user = lab.roster()
-                .filter(roster -> roster.comesFromCanvas() && students.containsKey(row.name()))
-                .map(roster ->
-                        students.get(row.name()).cells().get(roster.header().indexOf("ID")));
-        return newestUpload(
-                        row,
-                        Label.Platform.CANVAS,
-                        attempt -> isOwn(attempt, row) || (user.isPresent() && isOfGroup(attempt)))
-                .map(attempt -> {
-                    Label label = attempt.origin().label();
-                    if (row.choices().get(lab.name()).arrival().team() != null
-                            || (students.containsKey(row.name()) && label.namesGroupOf(students.get(row.name())))) {
-                        share(row);
-                    }
-                    boolean isZip =
-                            attempt.arrival().file().toLowerCase(Locale.ROOT).endsWith(".zip");
-                    if (!isZip) {
-                        notes.add(
-                                "Canvas gives a page the name of the student's upload; where this is no zip file, the student has to rename it to .html");
-                    }
-                    return plain(label.who()) + "_" + user.orElse(label.account()) + "_" + label.sequence() + "_"
-                            + (isZip ? subject + "-feedback.zip" : pageName);
-                });
+                .filter(roster -> roster.comesFromCanvas() && student != null)
+                .map(roster -> roster.cell(student, "ID"));
+        Attempt attempt = newestUpload(
+                        row, Label.Platform.CANVAS, each -> isOwn(each, row) || (user.isPresent() && isOfGroup(each)))
+                .orElse(null);
+        if (attempt == null) {
+            return Optional.empty();
+        }
+        Label label = attempt.label();
+        if (row.choices().get(lab.name()).team() != null || (student != null && label.namesGroupOf(student))) {
+            share(row);
+        }
+        boolean isZip = attempt.file().toLowerCase(Locale.ROOT).endsWith(".zip");
+        if (!isZip) {
+            notes.add(
+                    "Canvas gives a page the name of the student's upload; where this is no zip file, the student has to rename it to .html");
+        }
+        return Optional.of(plain(label.who()) + "_" + user.orElse(label.account()) + "_" + label.sequence() + "_"
+                + (isZip ? subject + "-feedback.zip" : pageName));
     }
 
     /** The old layout does not say which member of a team has uploaded a file. */
     private boolean isOwn(Attempt attempt, Row row) {
         return attempt.origin().owners().contains(row.choices().get(lab.name()).submission())
                 && (attempt.arrival().team() == null
-                        || lab.roster()
-                                .map(StudentIndex::new)
-                                .map(index -> DownloadContents.ownersOf(
-                                                attempt.arrival().file(), index)
-                                        .contains(students.get(row.name())))
-                                .orElse(false));
+                        || lab.ownersOf(attempt.file()).stream()
+                                .anyMatch(owner -> owner.key().equals(row.name())));
     }
 
     private boolean isOfGroup(Attempt attempt) {
@@ -145,13 +152,13 @@ final class FeedbackArchive {
                 && attempt.origin().owners().stream()
                         .filter(students::containsKey)
                         .map(students::get)
-                        .allMatch(attempt.origin().label()::namesGroupOf);
+                        .allMatch(attempt.label()::namesGroupOf);
     }
 
     private Optional<Attempt> newestUpload(Row row, Label.Platform platform, Predicate<Attempt> condition) {
-        return Stream.ofNullable(row.choices().get(lab.name()))
+        return row.choice(lab.name()).stream()
                 .flatMap(choice -> choice.attempts().stream())
-                .filter(attempt -> attempt.origin().label().platform() == platform)
+                .filter(attempt -> attempt.label().platform() == platform)
                 .filter(condition)
                 .reduce((first, last) -> last);
     }
@@ -169,20 +176,22 @@ final class FeedbackArchive {
                 + "; for personal pages, name a folder with --to");
     }
 
-    /** Whether the platform may show the page for {@code row} to the other members of a group. */
-    boolean isShared(Row row) {
-        return shared.contains(row.name());
+    /** The content of the zip file. {@code jobs} threads create its pages. */
+    byte[] bytes(Supplier<FeedbackPage> newPage, int jobs) {
+        SortedMap<String, byte[]> files = new ConcurrentSkipListMap<>();
+        Jobs.forEach(rows, jobs, row -> {
+            String page = shared.contains(row.name())
+                    ? newPage.get().shared(row.choices().get(subject))
+                    : newPage.get().of(row, Optional.of(subject));
+            String name = entries.get(row.name());
+            byte[] content = page.getBytes(StandardCharsets.UTF_8);
+            files.put(name, name.endsWith(".zip") ? wrapped(content) : content);
+        });
+        return ZipArchives.of(files, TIME_OF_ENTRIES);
     }
 
-    /** Whether the platform can take a page for {@code row}. */
-    boolean has(Row row) {
-        return entries.containsKey(row.name());
-    }
-
-    synchronized void add(Row row, String page) {
-        String name = entries.get(row.name());
-        byte[] content = page.getBytes(StandardCharsets.UTF_8);
-        files.put(name, name.endsWith(".zip") ? wrapped(content) : content);
+    int pageCount() {
+        return rows.size();
     }
 
     /** A zip file with only the page. The archive compresses it anyway, and its text can then be searched there. */
@@ -198,10 +207,6 @@ final class FeedbackArchive {
             }
         });
         return bytes.toByteArray();
-    }
-
-    synchronized byte[] bytes() {
-        return ZipArchives.of(files, TIME_OF_ENTRIES);
     }
 
     /** What the instructor should know. */

@@ -9,6 +9,7 @@ import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Quantity;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,13 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Who is in the class, and which student each file belongs to. The results folder remembers these options. */
-final class RosterOptions {
+final class RosterOptions extends CommandOutput {
     private static final String ALL_SECTIONS = "name the rosters of all sections, each with --roster";
 
     @Option(names = "--roster", paramLabel = "FILE")
@@ -53,13 +53,11 @@ final class RosterOptions {
     /**
      * The roster of this grading, which is not stored yet.
      *
-     * @param out receives what the instructor should check
-     * @param notices receives what the instructor has to decide
      * @throws IllegalArgumentException if it seems to be that of another class, or if its teams are not clear
      */
-    Optional<Roster> roster(Semester semester, String lab, Consumer<String> out, Consumer<String> notices) {
+    Optional<Roster> roster(Semester semester, String lab) {
         Optional<Roster> roster = files.stream()
-                .map(file -> read(file, semester, lab, out))
+                .map(file -> read(file, semester, lab))
                 .reduce(RosterOptions::joined)
                 .map(all -> semester.recognised(all, lab))
                 .or(() -> semester.rosterOf(lab));
@@ -67,17 +65,13 @@ final class RosterOptions {
                 || (files.isEmpty() && !columns.isEmpty())) {
             throw new IllegalArgumentException("--teams, --assign and --roster-column need --roster");
         }
-        roster = roster.map(each -> teams == null ? keepingTeams(each, semester, lab, out) : each.withTeams(teams));
+        roster = roster.map(each -> teams == null ? keepingTeams(each, semester, lab) : each.withTeams(teams));
         roster.ifPresent(each -> {
             requireSameClass(semester, each);
             requireClearTeams(semester, each);
-            out.accept(describe(each));
-            semester.roster()
-                    .ifPresent(old -> reportRemoved(
-                            semester,
-                            old.without(today(semester, lab, each).byKey().keySet()),
-                            out,
-                            notices));
+            printLine(describe(each));
+            Set<String> listed = today(semester, lab, each).byKey().keySet();
+            semester.roster().ifPresent(old -> reportRemoved(semester, old.without(listed)));
         });
         return roster;
     }
@@ -126,21 +120,20 @@ final class RosterOptions {
         }
     }
 
-    private static void reportRemoved(
-            Semester semester, Roster removed, Consumer<String> out, Consumer<String> notices) {
-        removed.students().forEach(student -> out.accept("  no longer in the roster: " + student));
+    private void reportRemoved(Semester semester, Roster removed) {
+        removed.students().forEach(student -> printLine("  no longer in the roster: " + student));
         List<String> graded = removed.students().stream()
                 .filter(student -> semester.labs().values().stream()
                         .anyMatch(lab -> lab.submissions().contains(student.key())))
                 .map(Student::toString)
                 .toList();
         if (!graded.isEmpty()) {
-            notices.accept("gradebooks now leave out " + String.join("; ", graded)
+            printNotice("gradebooks now leave out " + String.join("; ", graded)
                     + ", whose grades stay in the table; if they are in another section, " + ALL_SECTIONS);
         }
     }
 
-    private Roster read(Path file, Semester semester, String lab, Consumer<String> out) {
+    private Roster read(Path file, Semester semester, String lab) {
         Map<String, String> named =
                 new TreeMap<>(semester.rosterOf(lab).map(Roster::namedColumns).orElse(Map.of()));
         List<String> titles = new ArrayList<>();
@@ -149,7 +142,7 @@ final class RosterOptions {
             titles.add(column.substring(separator + 1).strip());
             named.put(titles.getLast(), column.substring(0, Math.max(0, separator)));
         }
-        Roster roster = RosterReader.read(file, named, out);
+        Roster roster = RosterReader.read(file, named, this::printLine);
         titles.removeAll(roster.header());
         if (!titles.isEmpty()) {
             throw new IllegalArgumentException("--roster-column: " + file + " has no column " + titles.get(0)
@@ -159,7 +152,7 @@ final class RosterOptions {
     }
 
     /** A lab keeps its teams if a new list has none, or if its teams are those of a later lab. */
-    private static Roster keepingTeams(Roster roster, Semester semester, String lab, Consumer<String> out) {
+    private Roster keepingTeams(Roster roster, Semester semester, String lab) {
         if (!semester.labs().containsKey(lab) || semester.roster().isEmpty()) {
             return roster;
         }
@@ -171,7 +164,7 @@ final class RosterOptions {
                 || !(roster.teamColumn().isEmpty() || areOfLaterLab)) {
             return roster;
         }
-        out.accept(lab + " keeps its teams; to replace them by those of this roster, add --teams "
+        printLine(lab + " keeps its teams; to replace them by those of this roster, add --teams "
                 + (roster.teamColumn().isEmpty() ? "none" : '"' + roster.teamColumn() + '"'));
         return kept;
     }
@@ -190,26 +183,21 @@ final class RosterOptions {
                         && laterLabs(semester, lab).findAny().isEmpty())) {
             return files.isEmpty() ? semester.roster().orElseThrow().withTeamsOf(roster) : roster;
         }
-        return semester.roster()
-                .get()
-                .including(roster.without(
-                        semester.rosterOf(lab).orElseThrow().byKey().keySet()));
+        Set<String> known = semester.rosterOf(lab).orElseThrow().byKey().keySet();
+        return semester.roster().get().including(roster.without(known));
     }
 
     /** {@code semester}, in which {@code lab} has {@code roster}. */
-    Semester apply(Semester semester, GradedAssignment lab, Optional<Roster> roster) {
-        return roster.map(each -> {
-                    Roster today = today(semester, lab.name(), each);
-                    Set<String> uploaders = lab.facts().attempts().stream()
-                            .flatMap(attempt -> attempt.origin().owners().stream())
-                            .collect(Collectors.toSet());
-                    Roster own = each.withFormerMembers(lab.roster().orElse(each), uploaders)
-                            .including(today);
-                    return new Semester(Optional.of(today), semester.labs(), semester.order())
-                            .with(lab.with(lab.facts()
-                                    .with(own, !files.isEmpty() || lab.facts().ownsRoster())));
-                })
-                .orElseGet(() -> semester.with(lab));
+    Semester apply(Semester semester, GradedAssignment lab, Roster roster) {
+        Roster today = today(semester, lab.name(), roster);
+        Set<String> uploaders = lab.facts().attempts().stream()
+                .flatMap(attempt -> attempt.origin().owners().stream())
+                .collect(Collectors.toSet());
+        Roster own =
+                roster.withFormerMembers(lab.roster().orElse(roster), uploaders).including(today);
+        AssignmentFacts facts =
+                lab.facts().with(own, !files.isEmpty() || lab.facts().ownsRoster());
+        return new Semester(Optional.of(today), semester.labs(), semester.order()).with(lab.with(facts));
     }
 
     private static String describe(Roster roster) {

@@ -1,24 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultimap;
 import io.multiraft.grader.sim.UntrustedText;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The owners that the instructor has named, in earlier commands and in this one. */
 public final class AssignedFiles {
-    private final List<AssignedFile> all;
-    private final Set<AssignedFile> decided = new LinkedHashSet<>();
+    private final List<AssignedFile> stored;
+    private final SequencedSet<AssignedFile> decided = new LinkedHashSet<>();
     private final Map<String, String> requested;
     private final Map<String, String> storedFiles;
-    private final Map<String, Set<String>> found = new HashMap<>();
+    private final SetMultimap<String, String> found = TreeMultimap.create();
 
     /**
      * Combines earlier decisions with new ones.
@@ -28,29 +29,24 @@ public final class AssignedFiles {
      */
     public AssignedFiles(List<AssignedFile> stored, Map<String, String> requested, Map<String, String> storedFiles) {
         this.storedFiles = storedFiles;
-        this.all = new ArrayList<>(stored);
+        this.stored = stored;
         this.requested = requested;
     }
 
     /** The decisions of this command, once the download is read. */
-    public List<AssignedFile> decided() {
+    List<AssignedFile> decided() {
         return List.copyOf(decided);
     }
 
     /** Whose {@code upload} is, if the instructor has said so. */
     Optional<String> ownerOf(Upload upload, UploadReader reader) {
         String name = upload.name();
-        Stream.of(name, name.substring(name.lastIndexOf('/') + 1))
-                .filter(requested::containsKey)
-                .findFirst()
-                .ifPresent(file -> {
-                    found.computeIfAbsent(file, any -> new TreeSet<>()).add(name);
-                    AssignedFile decision =
-                            new AssignedFile(reader.download(), name, reader.fingerprint(upload), requested.get(file));
-                    decided.add(decision);
-                    all.add(decision);
-                });
-        List<AssignedFile> newestFirst = all.reversed().stream()
+        String file = requested.containsKey(name) ? name : name.substring(name.lastIndexOf('/') + 1);
+        if (requested.containsKey(file)) {
+            found.put(file, name);
+            decided.add(new AssignedFile(reader.download(), name, reader.fingerprint(upload), requested.get(file)));
+        }
+        List<AssignedFile> newestFirst = Stream.concat(decided.reversed().stream(), stored.reversed().stream())
                 .filter(each -> each.appliesTo(upload, reader))
                 .toList();
         // two students can mail equal files, but a platform gives no name twice
@@ -66,9 +62,8 @@ public final class AssignedFiles {
     List<DownloadContents.UnownedFile> leaveOutStoredFiles(String download) {
         List<DownloadContents.UnownedFile> leftOut = new ArrayList<>();
         requested.forEach((file, who) -> {
-            if (who.equals(DownloadContents.NOBODY)
-                    && storedFiles.containsKey(file)
-                    && found.putIfAbsent(file, Set.of(file)) == null) {
+            if (who.equals(DownloadContents.NOBODY) && storedFiles.containsKey(file) && !found.containsKey(file)) {
+                found.put(file, file);
                 decided.add(new AssignedFile(download, file, storedFiles.get(file), who));
                 leftOut.add(new DownloadContents.UnownedFile(
                         file, storedFiles.get(file), DownloadContents.UnownedFile.LEFT_OUT, false));
@@ -80,7 +75,7 @@ public final class AssignedFiles {
     /** Rejects a request that names no file of {@code download}, or that gives several files to a student. */
     void requireOneFileEach(String download) {
         requested.forEach((file, who) -> {
-            Set<String> paths = found.getOrDefault(file, Set.of());
+            Set<String> paths = found.get(file);
             if (paths.isEmpty()) {
                 throw new IllegalArgumentException("--assign: " + Download.shortName(download) + " has no file " + file
                         + "; name it as --dry-run shows it");

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,10 +63,6 @@ final class Attempts {
 
         StudentCode code() {
             return content.code();
-        }
-
-        boolean has(String lab) {
-            return code() != null && code().has(lab);
         }
     }
 
@@ -120,10 +117,10 @@ final class Attempts {
                         upload.name().replaceFirst("(\\.tar)?\\.\\w+$", ""))
                 .replaceAll(number -> "0".repeat(Math.max(0, 20 - number.group().length())) + number.group()));
         if (all.stream().allMatch(upload -> upload.label().time() != null)) {
-            return Comparator.comparing((Upload upload) -> upload.label().time())
+            return Comparator.comparing(Upload::label, Comparator.comparing(Label::time))
                     .thenComparing(byName);
         } else if (all.stream().allMatch(upload -> upload.label().sequence() != null)) {
-            return Comparator.comparing((Upload upload) -> upload.label().sequence())
+            return Comparator.comparing(Upload::label, Comparator.comparing(Label::sequence))
                     .thenComparing(byName);
         }
         Function<Upload, Long> modified = Maps.toMap(
@@ -149,23 +146,16 @@ final class Attempts {
                 .forEach(used::add);
         if (!used.contains(last) || used.stream().map(Batch::code).noneMatch(scope::accepts)) {
             Throwable failure = last.code() == null ? last.content().failure() : scope.rejection();
+            List<Batch> alone = List.of(last);
             return new HandIn(
-                    origin(List.of(last), history),
-                    arrival(List.of(last), List.of()),
-                    null,
-                    failure,
-                    namedFor,
-                    history.repository());
+                    origin(alone, history), arrival(alone, List.of()), null, failure, namedFor, history.repository());
         }
         List<Batch> parts = batches.stream().filter(used::contains).toList();
         parts.forEach(part -> files.putAll(part.code().answers()));
-        StudentCode code = new StudentCode(
-                files,
-                parts.stream()
-                        .flatMap(part -> remarks(part).stream())
-                        .distinct()
-                        .toList());
-        List<Text> remarks = new ArrayList<>(code.remarks());
+        Set<Text> aboutParts = new LinkedHashSet<>();
+        parts.forEach(part -> aboutParts.addAll(remarks(part)));
+        StudentCode code = new StudentCode(files, List.copyOf(aboutParts));
+        List<Text> remarks = new ArrayList<>(aboutParts);
         remarks.addAll(scope.remarks(code));
         remarks.addAll(history.remarks());
         batches.stream()
@@ -198,7 +188,7 @@ final class Attempts {
     /** Single files that are not a whole package replace their namesakes in the attempt before. */
     private void addPackage(String packageLab, List<Batch> batches, Map<String, byte[]> files, Set<Batch> used) {
         for (Batch batch : batches.reversed()) {
-            if (batch.has(packageLab)) {
+            if (batch.code() != null && batch.code().has(packageLab)) {
                 int before = files.size();
                 batch.code().filesOf(packageLab).forEach(files::putIfAbsent);
                 if (files.size() > before) {
@@ -215,17 +205,12 @@ final class Attempts {
     private List<Text> remarks(Batch batch) {
         List<Text> remarks = new ArrayList<>();
         Upload last = batch.last();
-        if (last.isLooseFile() && batch.uploads().size() > batch.code().files().size()) {
-            remarks.add(Text.of(
-                    "feedback.some-files-graded",
-                    batch.code().files().size(),
-                    batch.uploads().size()));
+        int graded = batch.code().files().size();
+        int uploaded = batch.uploads().size();
+        if (last.isLooseFile() && uploaded > graded) {
+            remarks.add(Text.of("feedback.some-files-graded", graded, uploaded));
         }
-        for (Uncertainty uncertainty : uncertaintiesOf(last)) {
-            remarks.add(Text.of(
-                    uncertainty == Uncertainty.OWNER ? "feedback.owner-uncertain" : "feedback.group-without-team",
-                    batch.name()));
-        }
+        uncertaintiesOf(last).forEach(each -> remarks.add(Text.of(each.remarkKey(), batch.name())));
         remarks.addAll(batch.code().remarks());
         return remarks;
     }
@@ -261,15 +246,16 @@ final class Attempts {
         parts.forEach(part -> uncertainties.addAll(uncertaintiesOf(part.last())));
         List<Student> owners = last.match().students();
         Ownership byRoster = last.isAssigned() ? Ownership.INSTRUCTOR : Ownership.ROSTER;
+        String who = last.label().who();
         return new Origin(
                 reader.download(),
                 files,
                 index.isEmpty() ? Ownership.NAME : byRoster,
                 index.isEmpty()
-                        ? List.of(last.label().who())
+                        ? List.of(who)
                         : owners.stream().map(Student::key).toList(),
-                index.flatMap(each -> each.teamIn(last.label().who())
-                                .filter(team -> each.named(team).equals(owners)))
+                index.flatMap(each ->
+                                each.teamIn(who).filter(team -> each.named(team).equals(owners)))
                         .orElse(null),
                 last.isAssigned() ? null : last.modifiedMillis().orElse(null),
                 history.commit(),

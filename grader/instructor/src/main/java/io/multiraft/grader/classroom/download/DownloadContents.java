@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import io.multiraft.grader.classroom.roster.Match;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.submission.Commit;
-import io.multiraft.grader.submission.GitClone;
 import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.submission.Submission;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,13 +25,19 @@ import java.util.stream.Stream;
  *
  * @param download as in {@link Origin#download}
  * @param missing the students of the roster without a file
+ * @param decided the owners that the instructor has named for this download
  */
-public record DownloadContents(String download, List<Group> groups, List<Student> missing, List<UnownedFile> strays) {
+public record DownloadContents(
+        String download,
+        List<Group> groups,
+        List<Student> missing,
+        List<UnownedFile> strays,
+        List<AssignedFile> decided) {
     /** The owner of a file that the instructor wants to be left out. */
     public static final String NOBODY = "nobody";
 
     /** Stands for the download of a command that grades only stored code. */
-    public static final DownloadContents NONE = new DownloadContents("", List.of(), List.of(), List.of());
+    public static final DownloadContents NONE = new DownloadContents("", List.of(), List.of(), List.of(), List.of());
 
     /**
      * What a student or a team has handed in.
@@ -39,7 +45,16 @@ public record DownloadContents(String download, List<Group> groups, List<Student
      * @param names the keys of the students, or the name of the submission
      * @param attempts the oldest first
      */
-    public record Group(List<String> names, List<String> uploads, List<HandIn> attempts) {}
+    public record Group(List<String> names, List<String> uploads, List<HandIn> attempts) {
+        private Group withCommits(SetMultimap<String, Commit> wanted, Scope scope) {
+            return new Group(
+                    names,
+                    uploads,
+                    attempts.stream()
+                            .flatMap(each -> each.withCommits(wanted, scope))
+                            .toList());
+        }
+    }
 
     /**
      * A file or folder that is not graded, because it has no owner.
@@ -74,12 +89,12 @@ public record DownloadContents(String download, List<Group> groups, List<Student
         Attempts attempts = new Attempts(reader, Optional.empty());
         List<Group> groups = submissions.parallelStream()
                 .map(each -> {
-                    Label label = new Label(Label.Platform.OTHER, each.name(), "", null, false, null);
+                    Label label = new Label(Label.Platform.OTHER, each.name(), "", null);
                     Upload upload = new Upload(each.path(), each.fileName(), label, Match.NOBODY);
                     return new Group(List.of(each.name()), List.of(each.fileName()), attempts.in(List.of(upload)));
                 })
                 .toList();
-        return new DownloadContents(reader.download(), groups, List.of(), strays);
+        return new DownloadContents(reader.download(), groups, List.of(), strays, List.of());
     }
 
     /** Reads a download, and assigns its files to the students of a roster. */
@@ -89,27 +104,20 @@ public record DownloadContents(String download, List<Group> groups, List<Student
         List<Upload> uploads = new Uploads(download, index, assignments, reader).all();
         List<UnownedFile> strays = assignments.leaveOutStoredFiles(reader.download());
         assignments.requireOneFileEach(reader.download());
-        Map<Student, List<Upload>> byStudent = new HashMap<>();
+        ListMultimap<Student, Upload> byStudent = ArrayListMultimap.create();
         for (Upload upload : uploads) {
-            upload.match().students().stream()
-                    .flatMap(student -> index.teamWith(student).stream())
-                    .distinct()
-                    .forEach(student -> byStudent
-                            .computeIfAbsent(student, any -> new ArrayList<>())
-                            .add(upload));
+            index.withTeams(upload.match().students()).forEach(student -> byStudent.put(student, upload));
         }
         Map<Boolean, List<Student>> students =
                 index.roster().students().stream().collect(Collectors.partitioningBy(byStudent::containsKey));
-        Map<List<Upload>, List<String>> teams = new LinkedHashMap<>();
-        students.get(true)
-                .forEach(student -> teams.computeIfAbsent(byStudent.get(student), any -> new ArrayList<>())
-                        .add(student.key()));
         Attempts attempts = new Attempts(reader, Optional.of(index));
-        List<Group> groups = List.copyOf(teams.entrySet()).parallelStream()
-                .map(team -> new Group(
-                        team.getValue(),
-                        team.getKey().stream().map(Upload::name).toList(),
-                        attempts.in(team.getKey())))
+        ListMultimap<List<Upload>, String> teams = LinkedListMultimap.create();
+        students.get(true).forEach(student -> teams.put(byStudent.get(student), student.key()));
+        List<Group> groups = List.copyOf(teams.keySet()).parallelStream()
+                .map(own -> new Group(
+                        List.copyOf(teams.get(own)),
+                        own.stream().map(Upload::name).toList(),
+                        attempts.in(own)))
                 .toList();
         uploads.stream()
                 .filter(upload -> !upload.match().hasOwner())
@@ -119,7 +127,7 @@ public record DownloadContents(String download, List<Group> groups, List<Student
                         whyStray(upload, index),
                         upload.mayContainCode() && !upload.isAssigned()))
                 .forEach(strays::add);
-        return new DownloadContents(reader.download(), groups, students.get(false), strays);
+        return new DownloadContents(reader.download(), groups, students.get(false), strays, assignments.decided());
     }
 
     /** The students whose file certainly has this name, without their teams. */
@@ -150,33 +158,26 @@ public record DownloadContents(String download, List<Group> groups, List<Student
         return groups.stream().flatMap(group -> group.attempts().stream());
     }
 
+    /** The fingerprints of the files that are part of an attempt, by their names. */
+    public Map<String, String> ownedFiles() {
+        Map<String, String> files = new HashMap<>();
+        handIns().forEach(handIn -> files.putAll(handIn.origin().files()));
+        return files;
+    }
+
+    /** The same, and those of the {@link #strays}. */
+    public Map<String, String> allFiles() {
+        Map<String, String> files = ownedFiles();
+        strays.forEach(stray -> files.put(stray.name(), stray.fingerprint()));
+        return files;
+    }
+
     /** These contents with more attempts: the commits {@code wanted}, by the name of their repository. */
     public DownloadContents withCommits(SetMultimap<String, Commit> wanted, Scope scope) {
         List<Group> all = groups.parallelStream()
-                .map(group -> new Group(
-                        group.names(),
-                        group.uploads(),
-                        group.attempts().stream()
-                                .flatMap(handIn -> withCommits(
-                                        handIn, wanted.get(handIn.arrival().file()), scope))
-                                .toList()))
+                .map(group -> group.withCommits(wanted, scope))
                 .toList();
-        return new DownloadContents(download, all, missing, strays);
-    }
-
-    /** The newest commit of the default branch takes the place of a checkout of another branch. */
-    private static Stream<HandIn> withCommits(HandIn checkout, Set<Commit> wanted, Scope scope) {
-        GitClone history = checkout.history();
-        if (history == null) {
-            return Stream.of(checkout);
-        }
-        HandIn last = history.isOnOtherBranch() ? checkout.at(history.commits().getLast(), scope) : checkout;
-        Stream<HandIn> others = history.commits().stream()
-                .filter(commit -> wanted.contains(commit)
-                        && !commit.equals(Commit.CUT_OFF)
-                        && !commit.equals(last.origin().commit()))
-                .map(commit -> checkout.at(commit, scope));
-        return Stream.concat(others, Stream.of(last));
+        return new DownloadContents(download, all, missing, strays, decided);
     }
 
     /** The names of all who have a file in this download. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
+import com.google.common.collect.SetMultimap;
 import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.submission.GitClone;
 import io.multiraft.grader.submission.RejectedSubmissionException;
@@ -11,6 +12,7 @@ import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One attempt of a student or a team, after it was read. Either {@code code} or {@code failure} is null.
@@ -26,8 +28,21 @@ public record HandIn(
         Throwable failure,
         Optional<String> namedFor,
         GitClone history) {
+    /** The {@code wanted} commits and this checkout. The newest commit of the default branch takes the place of another branch. */
+    Stream<HandIn> withCommits(SetMultimap<String, Commit> wanted, Scope scope) {
+        if (history == null) {
+            return Stream.of(this);
+        }
+        HandIn last = history.isOnOtherBranch() ? at(history.commits().getLast(), scope) : this;
+        Stream<HandIn> others = history.commits().stream()
+                .filter(wanted.get(arrival.file())::contains)
+                .filter(commit -> !commit.equals(Commit.CUT_OFF) && !commit.equals(last.origin.commit()))
+                .map(commit -> at(commit, scope));
+        return Stream.concat(others, Stream.of(last));
+    }
+
     /** The attempt that is one {@code commit} of the {@link #history}. */
-    HandIn at(Commit commit, Scope scope) {
+    private HandIn at(Commit commit, Scope scope) {
         StudentCode found = null;
         RejectedSubmissionException rejection;
         List<Text> remarks = new ArrayList<>(history.remarks());

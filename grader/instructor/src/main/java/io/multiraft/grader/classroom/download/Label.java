@@ -50,18 +50,28 @@ public record Label(Platform platform, String who, String account, String time, 
             "(?i)(?:(?<day1>\\d{1,2}) )?(?<month>[a-z]{3})[a-z]*\\.?"
                     + "(?: (?<day2>\\d{1,2}))?,? (?<year>\\d{4}),? (?<hour>\\d{1,2})\\D?(?<minute>\\d\\d)(?:\\D(?<half>[AP])M)?(?![\\d]).*");
 
+    /** The label of a platform that neither marks nor numbers uploads. */
+    Label(Platform platform, String who, String account, String time) {
+        this(platform, who, account, time, /* isLate= */ false, /* sequence= */ null);
+    }
+
     /** The label of the outermost part of {@code path} that a platform has named. */
     public static Label inPath(String path) {
         return Stream.of(path.split("/"))
                 .map(Label::of)
                 .filter(label -> label.platform != Platform.OTHER)
                 .findFirst()
-                .orElseGet(() -> new Label(Platform.OTHER, path, "", null, false, null));
+                .orElseGet(() -> new Label(Platform.OTHER, path, "", null));
     }
 
     /** Canvas names the file of a group after the group, and gives it the number of one member. */
     public boolean namesGroupOf(Student student) {
         return platform == Platform.CANVAS && !who.isEmpty() && !student.names().isEmpty() && !student.resembles(who);
+    }
+
+    /** Whether it has the number that {@code student} has in a worksheet of Moodle. */
+    public boolean isOfParticipant(Student student) {
+        return platform == Platform.MOODLE && account.equals(MoodleWorksheet.participant(student));
     }
 
     /** The label of the file or folder with this name. */
@@ -71,27 +81,17 @@ public record Label(Platform platform, String who, String account, String time, 
         Matcher brightspace = BRIGHTSPACE.matcher(name);
         Matcher canvas = CANVAS.matcher(name);
         if (moodle.matches()) {
-            return new Label(Platform.MOODLE, moodle.group(1), moodle.group(2), null, false, null);
+            return new Label(Platform.MOODLE, moodle.group(1), moodle.group(2), null);
         } else if (blackboard.matches()) {
-            String who = blackboard.group(1);
-            String time = blackboard.replaceFirst("$2T$3:$4:$5");
-            return new Label(Platform.BLACKBOARD, who, "", valid(time), false, null);
+            return new Label(
+                    Platform.BLACKBOARD, blackboard.group(1), "", valid(blackboard.replaceFirst("$2T$3:$4:$5")));
         } else if (brightspace.matches()) {
-            return new Label(
-                    Platform.BRIGHTSPACE,
-                    brightspace.group(2),
-                    brightspace.group(1),
-                    brightspaceTime(brightspace.group(3)),
-                    false,
-                    null);
+            String time = brightspaceTime(brightspace.group(3));
+            return new Label(Platform.BRIGHTSPACE, brightspace.group(2), brightspace.group(1), time);
         } else if (canvas.matches() && !canvas.group(1).matches("\\d+|(?i:lab|hw)\\d*")) {
+            BigInteger sequence = new BigInteger(canvas.group(4));
             return new Label(
-                    Platform.CANVAS,
-                    canvas.group(1),
-                    canvas.group(3),
-                    null,
-                    canvas.group(2) != null,
-                    new BigInteger(canvas.group(4)));
+                    Platform.CANVAS, canvas.group(1), canvas.group(3), null, canvas.group(2) != null, sequence);
         }
         String who = name.replaceFirst(
                 "(?i)(\\.tar|\\.java)?\\.(zip|jar|tar|t?gz|t?bz2?|t?xz|zst|7z|rar|git|java|pdf|docx?|txt|html?)$", "");
@@ -110,14 +110,8 @@ public record Label(Platform platform, String who, String account, String time, 
             hour = hour % 12 + (time.group("half").equalsIgnoreCase("P") ? 12 : 0);
         }
         int day = Integer.parseInt(Objects.requireNonNullElse(time.group("day1"), time.group("day2")));
-        return valid(String.format(
-                Locale.ROOT,
-                "%s-%02d-%02dT%02d:%s:00",
-                time.group("year"),
-                month + 1,
-                day,
-                hour,
-                time.group("minute")));
+        String date = String.format(Locale.ROOT, "%s-%02d-%02d", time.group("year"), month + 1, day);
+        return valid(String.format(Locale.ROOT, "%sT%02d:%s:00", date, hour, time.group("minute")));
     }
 
     /** {@code time} if such a time exists, or else null. */
@@ -150,9 +144,9 @@ public record Label(Platform platform, String who, String account, String time, 
                         : Match.of(participant);
             }
             case BLACKBOARD -> {
-                List<Student> user =
-                        who.contains("_") ? index.withAccount(who.substring(who.indexOf('_') + 1)) : List.of();
-                yield user.size() == 1 ? Match.of(user) : index.match(who.substring(who.indexOf('_') + 1));
+                String login = who.substring(who.indexOf('_') + 1);
+                List<Student> user = who.contains("_") ? index.withAccount(login) : List.of();
+                yield user.size() == 1 ? Match.of(user) : index.match(login);
             }
             case BRIGHTSPACE, OTHER -> index.match(who);
         };
@@ -162,9 +156,8 @@ public record Label(Platform platform, String who, String account, String time, 
         List<Student> byId = index.withAccount(account);
         Match byName = index.match(who);
         if (index.roster().comesFromCanvas()) {
-            int column = index.roster().header().indexOf("ID");
             List<Student> exactly = byId.stream()
-                    .filter(student -> student.cells().get(column).equals(account))
+                    .filter(student -> index.roster().cell(student, "ID").equals(account))
                     .toList();
             if (!exactly.isEmpty()) {
                 return Match.of(exactly);

@@ -42,11 +42,6 @@ public record Origin(
         INSTRUCTOR
     }
 
-    /** What the platform says in the name of the newest upload. */
-    public Label label() {
-        return Label.inPath(Iterables.getLast(files.keySet()));
-    }
-
     /** The same origin with other owners. */
     public Origin ownedBy(Ownership newOwnership, List<String> newOwners) {
         return new Origin(

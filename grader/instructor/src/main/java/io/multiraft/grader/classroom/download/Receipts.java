@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
+import com.google.common.io.MoreFiles;
 import io.multiraft.grader.classroom.roster.Match;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -18,9 +18,11 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -97,9 +99,9 @@ final class Receipts {
     private static Map<String, Node> fields(Node node) {
         Map<String, Node> fields = new HashMap<>();
         if (node instanceof MappingNode mapping) {
-            mapping.getValue()
-                    .forEach(
-                            field -> fields.put(text(field.getKeyNode()).replaceFirst("^:", ""), field.getValueNode()));
+            for (var field : mapping.getValue()) {
+                fields.put(text(field.getKeyNode()).replaceFirst("^:", ""), field.getValueNode());
+            }
         }
         return fields;
     }
@@ -121,11 +123,8 @@ final class Receipts {
             String receipt = fileName.replaceFirst("(_\\d{4}(-\\d\\d){5}).*", "$1.txt");
             Matcher student = BLACKBOARD_NAME.matcher(firstLine(path.resolveSibling(receipt)));
             if (student.matches()) {
-                return new Upload(
-                        path,
-                        name,
-                        new Label(label.platform(), label.who(), label.who(), label.time(), false, null),
-                        index.match(student.group(1)));
+                Label withAccount = new Label(label.platform(), label.who(), label.who(), label.time());
+                return new Upload(path, name, withAccount, index.match(student.group(1)));
             }
         } else if (Files.isDirectory(path.resolve("Submission attachment(s)"))) {
             String time = firstLine(path.resolve("timestamp.txt"))
@@ -136,39 +135,31 @@ final class Receipts {
     }
 
     private static Match submitters(Entry entry, StudentIndex index) {
-        List<Match> matches = entry.submitters().stream()
-                .map(submitter -> submitter.subList(0, 2).stream()
-                        .filter(account -> !account.isEmpty())
-                        .map(index::withAccount)
-                        .filter(students -> students.size() == 1)
-                        .findFirst()
-                        .map(Match::of)
-                        .orElseGet(() -> index.match(submitter.get(2)).uncertain()))
-                .toList();
-        List<Student> students = matches.stream()
-                .flatMap(match -> match.students().stream())
-                .distinct()
-                .toList();
+        Set<Student> students = new LinkedHashSet<>();
+        List<Student> candidates = new ArrayList<>();
+        boolean isCertain = true;
+        for (List<String> submitter : entry.submitters()) {
+            Match match = submitter.subList(0, 2).stream()
+                    .filter(account -> !account.isEmpty())
+                    .map(index::withAccount)
+                    .filter(found -> found.size() == 1)
+                    .findFirst()
+                    .map(Match::of)
+                    .orElseGet(() -> index.match(submitter.get(2)).uncertain());
+            students.addAll(match.students());
+            candidates.addAll(match.candidates());
+            isCertain &= match.isCertain();
+        }
         return students.isEmpty()
-                ? Match.ambiguous(matches.stream()
-                        .flatMap(match -> match.candidates().stream())
-                        .toList())
-                : new Match(students, List.of(), matches.stream().allMatch(Match::isCertain));
+                ? Match.ambiguous(candidates)
+                : new Match(List.copyOf(students), List.of(), isCertain);
     }
 
     private static String firstLine(Path file) {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             return "";
         }
-        try (InputStream stream = Files.newInputStream(file)) {
-            return TextFile.decode(stream.readNBytes(MAX_RECEIPT_BYTES))
-                    .text()
-                    .lines()
-                    .findFirst()
-                    .orElse("")
-                    .strip();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        byte[] start = FileAccess.unchecked(MoreFiles.asByteSource(file).slice(0, MAX_RECEIPT_BYTES)::read);
+        return TextFile.decode(start).text().lines().findFirst().orElse("").strip();
     }
 }

@@ -49,19 +49,16 @@ public final class UploadReader {
     /** Reads one folder or archive, or several Java files. */
     Content read(List<Upload> uploads) {
         return contents.computeIfAbsent(uploads.stream().map(Upload::path).toList(), paths -> {
-            try {
-                if (!uploads.get(0).mayContainCode()) {
-                    return new Content(
-                            null,
-                            uploads.get(0).isLink()
-                                    ? Links.rejection(uploads.get(0).name())
-                                    : RejectedSubmissionException.empty());
-                }
+            Upload first = uploads.get(0);
+            if (!first.mayContainCode()) {
                 return new Content(
-                        uploads.get(0).isLooseFile()
-                                ? StudentCode.inLooseFiles(paths, scope)
-                                : StudentCode.in(paths.get(0), scope),
-                        null);
+                        null, first.isLink() ? Links.rejection(first.name()) : RejectedSubmissionException.empty());
+            }
+            try {
+                StudentCode code = first.isLooseFile()
+                        ? StudentCode.inLooseFiles(paths, scope)
+                        : StudentCode.in(first.path(), scope);
+                return new Content(code, null);
             } catch (RejectedSubmissionException | UncheckedIOException | OutOfMemoryError e) {
                 return new Content(null, e);
             }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
 import io.multiraft.grader.classroom.roster.Match;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
@@ -9,14 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.text.Normalizer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -68,34 +70,30 @@ record Uploads(Download download, StudentIndex index, AssignedFiles assignments,
         boolean mayHoldUploads = depth < MAX_DEPTH
                 && upload.label().platform() == Label.Platform.OTHER
                 && upload.label().time() == null;
-        if (upload.isFolder() && !Download.isProject(upload.path())) {
-            List<Upload> content = content(upload.path(), upload.name() + "/");
-            if (mayHoldUploads && (!upload.match().mentionsAnybody() || holdsOthers(upload, content))) {
-                List<Upload> inner = divide(content, depth + 1);
-                if (inner.stream().anyMatch(this::isKnown)) {
-                    return inner;
-                }
-            }
-            return attemptsIn(narrowed(upload, content), content);
-        } else if (mayHoldUploads && !upload.match().mentionsAnybody() && isZipOfUploads(upload)) {
-            List<Upload> inner = divide(unpacked(upload), depth + 1);
-            if (inner.stream().anyMatch(this::isKnown)) {
+        boolean isFolder = upload.isFolder() && !Download.isProject(upload.path());
+        boolean isAnonymous = !upload.match().mentionsAnybody();
+        List<Upload> content = List.of();
+        if (isFolder) {
+            content = content(upload.path(), upload.name() + "/");
+        } else if (mayHoldUploads && isAnonymous && isZipOfUploads(upload)) {
+            content = unpacked(upload);
+        }
+        if (mayHoldUploads && (isAnonymous || holdsOthers(upload, content))) {
+            List<Upload> inner = divide(content, depth + 1);
+            if (inner.stream().anyMatch(each -> each.match().mentionsAnybody() || each.isAssigned())) {
                 return inner;
             }
         }
-        return List.of(upload.with(upload.match()
-                .narrowedBy(index.match(upload.path().getFileName().toString()))));
-    }
-
-    private boolean isKnown(Upload upload) {
-        return upload.match().mentionsAnybody() || upload.isAssigned();
+        if (isFolder) {
+            return attemptsIn(narrowed(upload, content), content);
+        }
+        Match byFileName = index.match(upload.path().getFileName().toString());
+        return List.of(upload.with(upload.match().narrowedBy(byFileName)));
     }
 
     /** The name of a folder with many uploads may mention a student by chance, for example in a year. */
     private boolean holdsOthers(Upload folder, List<Upload> content) {
-        Set<Student> own = folder.match().students().stream()
-                .flatMap(student -> index.teamWith(student).stream())
-                .collect(Collectors.toSet());
+        Set<Student> own = index.withTeams(folder.match().students());
         return content.stream()
                         .filter(Upload::mayContainCode)
                         .map(upload -> upload.match().students())
@@ -153,20 +151,18 @@ record Uploads(Download download, StudentIndex index, AssignedFiles assignments,
                 upload -> List.of(upload.label().platform(), upload.match().students());
         Predicate<Upload> hasAccount = upload ->
                 !upload.label().account().isEmpty() && upload.match().students().size() == 1;
-        Map<List<Object>, Set<String>> accounts = uploads.stream()
-                .filter(hasAccount)
-                .collect(Collectors.groupingBy(
-                        owner, Collectors.mapping(upload -> upload.label().account(), Collectors.toSet())));
-        return uploads.stream()
-                .map(upload -> hasAccount.test(upload)
-                                && accounts.get(owner.apply(upload)).size() > 1
-                                && !upload.match()
-                                        .students()
-                                        .get(0)
-                                        .accounts()
-                                        .contains(upload.label().account())
-                        ? upload.with(Match.ambiguous(upload.match().students()))
-                        : upload)
-                .toList();
+        SetMultimap<List<Object>, String> accounts = HashMultimap.create();
+        for (Upload upload : Iterables.filter(uploads, hasAccount::test)) {
+            accounts.put(owner.apply(upload), upload.label().account());
+        }
+        List<Upload> all = new ArrayList<>();
+        for (Upload upload : uploads) {
+            List<Student> students = upload.match().students();
+            boolean isNamesake = hasAccount.test(upload)
+                    && accounts.get(owner.apply(upload)).size() > 1
+                    && !students.get(0).accounts().contains(upload.label().account());
+            all.add(isNamesake ? upload.with(Match.ambiguous(students)) : upload);
+        }
+        return all;
     }
 }

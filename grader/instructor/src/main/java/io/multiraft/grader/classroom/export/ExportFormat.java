@@ -16,17 +16,15 @@ import java.util.Set;
 /** A format for the results of students. */
 public enum ExportFormat {
     /** {@code results.json} of Gradescope. */
-    GRADESCOPE("json"),
+    GRADESCOPE,
     /** {@code result.json} of Classroom 50. */
-    CLASSROOM50("json"),
+    CLASSROOM50,
     /** {@code results.json} of PrairieLearn's external graders. */
-    PRAIRIELEARN("json"),
+    PRAIRIELEARN,
     /** JUnit XML, which most systems for continuous integration can show. */
-    JUNIT("xml"),
+    JUNIT,
     /** One line for each test. */
-    CSV("csv");
-
-    private final String fileExtension;
+    CSV;
 
     /**
      * What an export depends on, except for the result.
@@ -37,13 +35,9 @@ public enum ExportFormat {
      */
     public record Context(Set<String> hiddenTests, Map<String, String> environment, Instant now) {}
 
-    ExportFormat(String fileExtension) {
-        this.fileExtension = fileExtension;
-    }
-
     /** Extension of the names of exported files, without a dot. */
     public String fileExtension() {
-        return fileExtension;
+        return this == JUNIT ? "xml" : this == CSV ? "csv" : "json";
     }
 
     /** Whether the platform takes a score above the maximum. */
@@ -59,24 +53,24 @@ public enum ExportFormat {
         return convert(note.map(report::withNote).orElse(report).withGrade(assignment, grade), assignment, context);
     }
 
-    /** Converts the final {@code grade} of a student in a {@code hunt}. The {@code marks} are null unless they are complete. */
+    /** Converts the final {@code grade} of a student in a {@code hunt}. The {@code marks} may be null or incomplete. */
     public String convert(String student, String hunt, LabGrade grade, MarkSheets.Marks marks, Context context) {
         // the environment names the assignment with the code, whose result the marks must not replace
         Map<String, String> environment = new HashMap<>(context.environment());
         environment.computeIfPresent("ASSIGNMENT", (variable, name) -> Semester.assignmentOf(name) + MarkSheets.SUFFIX);
         Context ofHunt = new Context(Set.of(), environment, context.now());
-        return marks == null
+        return marks == null || !marks.areComplete()
                 ? convert(student, hunt, grade, Optional.empty(), ofHunt)
                 : convert(StudentReport.ofHunt(student, hunt, marks).withGrade(hunt, grade), hunt, ofHunt);
     }
 
     private String convert(StudentReport report, String assignment, Context context) {
         return switch (this) {
-            case GRADESCOPE -> GradescopeResults.text(report);
-            case CLASSROOM50 -> Classroom50Result.text(report, assignment, context);
-            case PRAIRIELEARN -> PrairieLearnResults.text(report);
+            case GRADESCOPE -> PlatformResults.gradescope(report);
+            case CLASSROOM50 -> PlatformResults.classroom50(report, assignment, context);
+            case PRAIRIELEARN -> PlatformResults.prairieLearn(report);
             case JUNIT -> JUnitXml.text(report.report());
-            case CSV -> TestsCsv.text(report);
+            case CSV -> PlatformResults.csv(report);
         };
     }
 

@@ -2,11 +2,10 @@
 package io.multiraft.grader.classroom.export;
 
 import com.google.common.html.HtmlEscapers;
+import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.UpdateNote;
-import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.report.GradeReport;
@@ -16,8 +15,7 @@ import io.multiraft.grader.text.Text;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.BiFunction;
 
 /** The page that tells one student about one lab or all labs. It loads no other files, and contains no seed. */
 public final class FeedbackPage {
@@ -45,106 +43,78 @@ public final class FeedbackPage {
             new StringBuilder(HEAD.replace("LANGUAGE", Language.current().tag()));
     private final ResultFolder results;
     private final Set<String> hiddenTests;
-    private final Function<SubmissionResult, Optional<String>> diagrams;
+    private final BiFunction<SubmissionResult, GradeReport.Test, Optional<String>> diagrams;
 
-    private FeedbackPage(
-            ResultFolder results, Set<String> hiddenTests, Function<SubmissionResult, Optional<String>> diagrams) {
+    /** Begins one page. {@code diagrams} returns the page that shows how a test of a result fails, if there is one. */
+    public FeedbackPage(
+            ResultFolder results,
+            Set<String> hiddenTests,
+            BiFunction<SubmissionResult, GradeReport.Test, Optional<String>> diagrams) {
         this.results = results;
         this.hiddenTests = hiddenTests;
         this.diagrams = diagrams;
     }
 
-    /**
-     * The page for {@code row}. The page for one lab also has the marks of its hunt.
-     *
-     * @param diagrams returns the page that shows the first failure of a result, if there is one
-     */
-    public static String of(
-            ResultFolder results,
-            GradeTable.Row row,
-            Optional<String> onlyLab,
-            Set<String> hiddenTests,
-            Function<SubmissionResult, Optional<String>> diagrams) {
-        FeedbackPage page = new FeedbackPage(results, hiddenTests, diagrams);
-        String title = Text.format(
-                "feedback.title", row.student().map(Student::toString).orElse(row.name()));
-        page.add("title", title);
-        page.add("h1", title);
+    /** The page for {@code row}. The page for one lab also has the marks of its hunt. */
+    public String of(GradeTable.Row row, Optional<String> onlyLab) {
+        addTitle(row.who());
         if (onlyLab.isEmpty() && !row.totalText().isEmpty()) {
-            page.add("p", Text.format("feedback.total", row.totalText()));
+            add("p", Text.format("feedback.total", row.totalText()));
         }
         row.grades().forEach((name, grade) -> {
             String wanted = onlyLab.orElse(name);
             if (name.equals(wanted) || (Semester.assignmentOf(name).equals(wanted) && !grade.isOpen())) {
-                page.addLab(name, grade);
+                addLab(name, grade);
             }
         });
-        return page.html.append("</html>\n").toString();
+        return html + "</html>\n";
     }
 
     /** The page for a platform that shows it to a whole group. It has no excuse, extension, deduction or correction. */
-    public static String shared(
-            ResultFolder results,
-            SubmissionResult result,
-            Set<String> hiddenTests,
-            Function<SubmissionResult, Optional<String>> diagrams) {
-        FeedbackPage page = new FeedbackPage(results, hiddenTests, diagrams);
-        String title = Text.format(
-                "feedback.title", Objects.requireNonNullElse(result.arrival().team(), result.submission()));
-        page.add("title", title);
-        page.add("h1", title);
-        page.add("p", Text.format("feedback.shared-page"));
-        page.addLab(result.lab(), LabGrade.of(result));
-        return page.html.append("</html>\n").toString();
+    public String shared(Choice choice) {
+        SubmissionResult result = choice.result().orElseThrow();
+        addTitle(Objects.requireNonNullElse(result.arrival().team(), result.submission()));
+        add("p", Text.format("feedback.shared-page"));
+        addLab(result.lab(), LabGrade.of(result));
+        return html + "</html>\n";
+    }
+
+    private void addTitle(String who) {
+        add("title", Text.format("feedback.title", who));
+        add("h1", Text.format("feedback.title", who));
     }
 
     private void addLab(String lab, LabGrade grade) {
-        if (grade.isOpen()) {
-            add("h2", Text.format("feedback.open-grade", lab));
-        } else if (grade.state() == LabGrade.State.EXCUSED) {
-            add("h2", lab);
-        } else if (grade.isOnlyBonus()) {
-            add(
-                    "h2",
-                    Text.format(
-                            "feedback.bonus-of-lab",
-                            lab,
-                            grade.text(),
-                            grade.possible().bonus()));
-        } else {
-            add("h2", Text.format("feedback.points-of-lab", lab, grade.text(), grade.max()));
-        }
+        String points = grade.isOnlyBonus()
+                ? Text.format("feedback.bonus-of-lab", lab, grade.text(), grade.outOf())
+                : Text.format("feedback.points-of-lab", lab, grade.text(), grade.outOf());
+        add("h2", grade.isOpen() ? Text.format("feedback.open-grade", lab) : grade.isExcused() ? lab : points);
         SubmissionResult result = grade.result();
         if (result != null) {
-            add(
-                    "p",
-                    Text.format(
-                            "feedback.score-of-file",
-                            result.score(),
-                            result.arrival().file()));
+            String file = result.arrival().file();
+            add("p", Text.format("feedback.score-of-file", result.score(), file));
         }
         html.append("<ul>\n");
         grade.remarksForStudent().forEach(remark -> add("li", remark.shown()));
         html.append("</ul>\n");
         if (result != null) {
-            UpdateNote.of(results, result).ifPresent(note -> add("p", note.shown()));
+            results.copies(lab).noteOnUpdate(result).ifPresent(note -> add("p", note.shown()));
             StudentReport report = StudentReport.of(result, hiddenTests);
-            report.firstFailure().ifPresent(test -> {
-                add(
-                        "h3",
-                        report.gradable()
-                                ? Text.format("feedback.first-failure", StudentReport.shownTitle(test))
-                                : Text.format("feedback.why-no-points"));
-                add("pre", StudentReport.describe(test, Language.current()));
-                diagrams.apply(result)
-                        .ifPresent(diagram -> html.append("<iframe title=\"" + escaped(Text.format("feedback.diagram"))
-                                        + "\" sandbox=\"allow-scripts\" srcdoc=\"")
-                                .append(escaped(diagram))
-                                .append("\"></iframe>\n"));
-            });
+            report.firstFailure().ifPresent(test -> addFailure(result, report.gradable(), test));
             if (report.gradable()) {
                 addTests(report);
             }
+        }
+    }
+
+    private void addFailure(SubmissionResult result, boolean isGradable, GradeReport.Test test) {
+        String title = StudentReport.shownTitle(test);
+        add("h3", isGradable ? Text.format("feedback.first-failure", title) : Text.format("feedback.why-no-points"));
+        add("pre", StudentReport.describe(test, Language.current()));
+        if (isGradable && test.status() == Status.FAILED && test.failure().property() != null) {
+            diagrams.apply(result, test)
+                    .ifPresent(diagram -> html.append("<iframe title=\"" + escaped(Text.format("feedback.diagram"))
+                            + "\" sandbox=\"allow-scripts\" srcdoc=\"" + escaped(diagram) + "\"></iframe>\n"));
         }
     }
 
@@ -154,17 +124,16 @@ public final class FeedbackPage {
         html.append("<table>\n<tr><th>")
                 .append(escaped(Text.format("feedback.columns")).replace(",", "<th>"))
                 .append('\n');
-        for (GradeReport.Step step : report.steps()) {
-            for (GradeReport.Test test : step.tests()) {
-                html.append("<tr class=\"").append(test.status().label()).append("\">");
-                Stream.of(
-                                step.step(),
-                                StudentReport.shownTitle(test),
-                                Text.format("feedback.test-" + test.status().label()),
-                                GradeReport.scoreText(test.earned(), test.points(), test.bonus())
-                                        .shown())
-                        .forEach(cell -> add("td", cell));
-            }
+        for (StudentReport.Line line : report.lines()) {
+            GradeReport.Test test = line.test();
+            html.append("<tr class=\"").append(test.status().label()).append("\">");
+            add("td", line.step());
+            add("td", StudentReport.shownTitle(test));
+            add("td", Text.format("feedback.test-" + test.status().label()));
+            add(
+                    "td",
+                    GradeReport.scoreText(test.earned(), test.points(), test.bonus())
+                            .shown());
         }
         html.append("</table>\n");
     }
@@ -175,14 +144,5 @@ public final class FeedbackPage {
 
     private static String escaped(String text) {
         return HtmlEscapers.htmlEscaper().escape(text);
-    }
-
-    /** The test whose failure the page describes, if a diagram can show it. */
-    public static Optional<GradeReport.Test> testWithDiagram(SubmissionResult result, Set<String> hiddenTests) {
-        StudentReport report = StudentReport.of(result, hiddenTests);
-        return report.firstFailure()
-                .filter(test -> report.gradable()
-                        && test.status() == Status.FAILED
-                        && test.failure().property() != null);
     }
 }

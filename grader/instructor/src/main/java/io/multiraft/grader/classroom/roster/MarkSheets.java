@@ -61,6 +61,11 @@ public record MarkSheets(Path folder) {
      * @param hasUsualName whether the name of the file begins with {@code marks}; another file may be an old copy
      */
     public record Marks(String place, String student, Map<String, Double> points, String remark, boolean hasUsualName) {
+        /** Whether each part of the rubric has a mark. */
+        public boolean areComplete() {
+            return points.size() == Rubric.PARTS.size();
+        }
+
         /** Which of {@code keys} the row means. Excel drops leading zeros, and may keep the apostrophe before a formula. */
         public Optional<String> keyAmong(Set<String> keys) {
             List<String> meant = keys.contains(student)
@@ -130,7 +135,7 @@ public record MarkSheets(Path folder) {
         Map<String, Marks> byStudent = new HashMap<>();
         for (Marks marks : read(notes)) {
             Optional<String> key = marks.keyAmong(students);
-            if (marks.points().size() < Rubric.PARTS.size() && !marks.remark().isEmpty()) {
+            if (!marks.areComplete() && !marks.remark().isEmpty()) {
                 notes.accept(marks.place() + ": marks are missing beside the remark \"" + marks.remark() + "\"");
             }
             if (marks.points().isEmpty()) {
@@ -190,27 +195,22 @@ public record MarkSheets(Path folder) {
     }
 
     private static List<Marks> read(Path file, Consumer<String> notes) {
-        List<Sheet> tabs = Sheet.in(
-                        file,
-                        Map.of(),
-                        hidden -> notes.accept(file + ": the tab " + hidden + " is not read, because it is hidden"))
-                .stream()
-                .filter(tab -> !tab.rows().isEmpty())
-                .toList();
+        List<Sheet> tabs = new ArrayList<>(Sheet.in(
+                file,
+                Map.of(),
+                hidden -> notes.accept(file + ": the tab " + hidden + " is not read, because it is hidden")));
+        tabs.removeIf(tab -> tab.rows().isEmpty());
+        String needed = "each of the columns student, " + String.join(", ", Rubric.PARTS) + " once";
         if (!tabs.isEmpty() && tabs.stream().allMatch(tab -> header(tab).isEmpty())) {
-            throw missingTitles(file);
+            throw new IllegalArgumentException(file + " must have " + needed + "; restore their titles");
         }
         List<Marks> all = new ArrayList<>();
         for (Sheet tab : tabs) {
+            String place = tabs.size() == 1 ? file.toString() : file + ", tab " + tab.name();
             if (header(tab).isPresent()) {
-                all.addAll(read(
-                        tab,
-                        tabs.size() == 1 ? file.toString() : file + ", tab " + tab.name(),
-                        isNamed(file, USUAL_NAME),
-                        notes));
+                all.addAll(read(tab, place, isNamed(file, USUAL_NAME), notes));
             } else {
-                notes.accept(
-                        file + ": the tab " + tab.name() + " is not read, because it does not have " + neededTitles());
+                notes.accept(file + ": the tab " + tab.name() + " is not read, because it does not have " + needed);
             }
         }
         return all;
@@ -257,14 +257,6 @@ public record MarkSheets(Path folder) {
                 .findFirst();
     }
 
-    private static String neededTitles() {
-        return "each of the columns student, " + String.join(", ", Rubric.PARTS) + " once";
-    }
-
-    private static IllegalArgumentException missingTitles(Path file) {
-        return new IllegalArgumentException(file + " must have " + neededTitles() + "; restore their titles");
-    }
-
     private static List<String> titles(Sheet.Row header) {
         return Lists.transform(header.cells(), Ascii::toLowerCase);
     }
@@ -285,12 +277,8 @@ public record MarkSheets(Path folder) {
                         + "\"; enter a number from 0 to " + Rubric.POINTS_PER_PART + ", or leave the cell empty");
             }
         }
-        return new Marks(
-                place,
-                row.cell(titles.indexOf(STUDENT)),
-                points,
-                titles.contains(REMARK) ? row.cell(titles.indexOf(REMARK)) : "",
-                hasUsualName);
+        String remark = titles.contains(REMARK) ? row.cell(titles.indexOf(REMARK)) : "";
+        return new Marks(place, row.cell(titles.indexOf(STUDENT)), points, remark, hasUsualName);
     }
 
     /** The cells of a new sheet, with a row for each student whom no sheet has; empty if nobody is missing. */

@@ -6,10 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
 import java.util.zip.ZipFile;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamException;
@@ -24,28 +21,25 @@ final class MergedCells {
 
     /** The merged ranges of the sheet whose relationship has the id {@code sheetId}. */
     static List<CellRangeAddress> in(Path file, String sheetId) throws IOException {
-        List<CellRangeAddress> ranges = new ArrayList<>();
         try (ZipFile zip = new ZipFile(file.toFile())) {
-            Map<String, String> targets = new HashMap<>();
-            forEach(
-                    zip,
-                    "xl/_rels/workbook.xml.rels",
-                    "Relationship",
-                    xml -> targets.put(xml.getAttributeValue(null, "Id"), xml.getAttributeValue(null, "Target")));
-            String target = targets.getOrDefault(sheetId, "/");
-            forEach(
-                    zip,
-                    target.startsWith("/") ? target.substring(1) : "xl/" + target,
-                    "mergeCell",
-                    xml -> ranges.add(CellRangeAddress.valueOf(xml.getAttributeValue(null, "ref"))));
+            String relationships = "xl/_rels/workbook.xml.rels";
+            int index = values(zip, relationships, "Relationship", "Id").indexOf(sheetId);
+            if (index < 0) {
+                return List.of();
+            }
+            String target = values(zip, relationships, "Relationship", "Target").get(index);
+            String sheet = target.startsWith("/") ? target.substring(1) : "xl/" + target;
+            return values(zip, sheet, "mergeCell", "ref").stream()
+                    .map(CellRangeAddress::valueOf)
+                    .toList();
         }
-        return ranges;
     }
 
-    private static void forEach(ZipFile zip, String path, String element, Consumer<XMLStreamReader> action)
-            throws IOException {
+    /** The {@code attribute} of each {@code element} in one file of {@code zip}. */
+    private static List<String> values(ZipFile zip, String path, String element, String attribute) throws IOException {
+        List<String> values = new ArrayList<>();
         if (zip.getEntry(path) == null) {
-            return;
+            return values;
         }
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
@@ -54,9 +48,10 @@ final class MergedCells {
             while (xml.hasNext()) {
                 if (xml.next() == XMLStreamReader.START_ELEMENT
                         && xml.getLocalName().equals(element)) {
-                    action.accept(xml);
+                    values.add(xml.getAttributeValue(null, attribute));
                 }
             }
+            return values;
         } catch (XMLStreamException e) {
             throw new IOException(e);
         }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.roster;
 
+import com.google.common.collect.Maps;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,12 +45,12 @@ public record MoodleStatus(
      * @param readsDueDates false keeps the grades that were returned without these dates
      */
     public static Map<String, MoodleStatus> byKey(Roster roster, boolean readsDueDates) {
-        Map<String, MoodleStatus> all = new HashMap<>();
-        roster.worksheet().ifPresent(worksheet -> {
-            int dueDate = readsDueDates ? dueDateColumn(roster, worksheet) : -1;
-            roster.students().forEach(student -> all.put(student.key(), of(student, roster, worksheet, dueDate)));
-        });
-        return all;
+        MoodleWorksheet worksheet = roster.worksheet().orElse(null);
+        if (worksheet == null) {
+            return Map.of();
+        }
+        int dueDate = readsDueDates ? dueDateColumn(roster, worksheet) : -1;
+        return Map.copyOf(Maps.transformValues(roster.byKey(), student -> of(student, roster, worksheet, dueDate)));
     }
 
     /** If the titles are translated, the status is the last column without a gap before the first one with dates. */

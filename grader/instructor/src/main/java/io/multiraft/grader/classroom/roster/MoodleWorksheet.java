@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.roster;
 
+import com.google.common.collect.Iterables;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -64,7 +65,7 @@ public record MoodleWorksheet(int grade, int submitted, int graded) {
     }
 
     private static String cell(List<String> row, int column) {
-        return column < row.size() ? row.get(column) : "";
+        return Iterables.get(row, column, "");
     }
 
     /** What a column contains whose title is not known. With anonymous grading, there are no names. */

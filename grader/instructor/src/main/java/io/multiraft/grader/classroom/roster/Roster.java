@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.roster;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.submission.FileNames;
 import java.util.ArrayList;
@@ -44,6 +49,9 @@ public record Roster(
             "Root Account",
             "Section");
 
+    private static final String NO_TEAM = "(?i)[-–—/?\\s]*|0|n/?a|none|no (team|group)|alone|solo|individual"
+            + "|tb[ad]|unassigned|default group|无|未分组|个人|单人|待定";
+
     /** In the format without named columns, the column of the teams may be one with the scores of an assignment. */
     public Roster {
         if (namedColumns == null && Column.isAssignmentOfCanvas(teamColumn, header)) {
@@ -53,12 +61,16 @@ public record Roster(
     }
 
     private Optional<String> teamCell(Student student) {
-        return teamColumn.isEmpty()
-                ? Optional.empty()
-                : Optional.of(student.cells().get(header.indexOf(teamColumn)))
-                        .filter(team ->
-                                !team.matches("(?i)[-–—/?\\s]*|0|n/?a|none|no (team|group)|alone|solo|individual"
-                                        + "|tb[ad]|unassigned|default group|无|未分组|个人|单人|待定"));
+        return Optional.of(cell(student, teamColumn)).filter(team -> !teamColumn.isEmpty() && !team.matches(NO_TEAM));
+    }
+
+    /** The cell of {@code student} in the column {@code title}; empty if there is no such column. */
+    public String cell(Student student, String title) {
+        return header.contains(title) ? student.cells().get(header.indexOf(title)) : "";
+    }
+
+    private Roster with(List<Student> others) {
+        return new Roster(header, pointsPossible, teamColumn, others, namedColumns);
     }
 
     /** The students by their keys. */
@@ -142,13 +154,11 @@ public record Roster(
      * @throws IllegalArgumentException if there is no such column
      */
     public Roster withTeams(String title) {
-        String column = title.equals("none")
-                ? ""
-                : header.stream()
-                        .filter(title::equalsIgnoreCase)
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException("the roster has no column " + title
-                                + "; --teams needs none, or one of: " + String.join(", ", header)));
+        String column = title.equals("none") ? "" : Iterables.find(header, title::equalsIgnoreCase, null);
+        if (column == null) {
+            throw new IllegalArgumentException("the roster has no column " + title + "; --teams needs none, or one of: "
+                    + String.join(", ", header));
+        }
         return new Roster(header, pointsPossible, column, students, namedColumns);
     }
 
@@ -159,15 +169,11 @@ public record Roster(
         }
         int column = header.contains(other.teamColumn) ? header.indexOf(other.teamColumn) : header.size();
         Map<String, String> teams = other.teamsByKey();
-        return new Roster(
-                withCell(header, column, other.teamColumn),
-                pointsPossible.isEmpty() ? pointsPossible : withCell(pointsPossible, column, ""),
-                other.teamColumn,
-                students.stream()
-                        .map(student -> student.withCells(
-                                withCell(student.cells(), column, teams.getOrDefault(student.key(), ""))))
-                        .toList(),
-                namedColumns);
+        List<Student> all = students.stream()
+                .map(student -> student.withCell(column, teams.getOrDefault(student.key(), "")))
+                .toList();
+        List<String> maxima = pointsPossible.isEmpty() ? pointsPossible : withCell(pointsPossible, column, "");
+        return new Roster(withCell(header, column, other.teamColumn), maxima, other.teamColumn, all, namedColumns);
     }
 
     /** This list and those of {@code earlier} who have left the class, but whose upload still counts for a partner. */
@@ -181,27 +187,22 @@ public record Roster(
                         .filter(member -> !listed.contains(member.key()) && uploaders.contains(member.key()))
                         .filter(member -> members.stream().anyMatch(partner -> team.equals(teams.get(partner.key()))))
                         .map(member -> everybody.get(member.key()))
-                        .forEach(member ->
-                                all.add(member.withCells(withCell(member.cells(), header.indexOf(teamColumn), team)))));
-        return new Roster(header, pointsPossible, teamColumn, all, namedColumns);
+                        .forEach(member -> all.add(member.withCell(header.indexOf(teamColumn), team))));
+        return with(all);
     }
 
-    private static List<String> withCell(List<String> cells, int column, String value) {
+    /** A row with another {@code value} in {@code column}. A row that is too short gets empty cells. */
+    static List<String> withCell(List<String> cells, int column, String value) {
         return IntStream.range(0, Math.max(cells.size(), column + 1))
-                .mapToObj(i -> i == column ? value : cells.get(i))
+                .mapToObj(i -> i == column ? value : Iterables.get(cells, i, ""))
                 .toList();
     }
 
     /** This list without the students with these keys. */
     public Roster without(Set<String> keys) {
-        return new Roster(
-                header,
-                pointsPossible,
-                teamColumn,
-                students.stream()
-                        .filter(student -> !keys.contains(student.key()))
-                        .toList(),
-                namedColumns);
+        return with(students.stream()
+                .filter(student -> !keys.contains(student.key()))
+                .toList());
     }
 
     /** This list and the students that only {@code other} has. These bring no team, grade or number of Moodle. */
@@ -213,18 +214,23 @@ public record Roster(
 
     /** The same for another section of the class, whose students bring all their cells. */
     public Roster withSection(Roster other) {
-        return adding(other, column -> column >= 0);
+        return adding(other, column -> true);
     }
 
     private Roster adding(Roster other, IntPredicate isCopied) {
         List<Student> all = new ArrayList<>(students);
-        other.without(byKey().keySet())
-                .students
-                .forEach(student -> all.add(student.withCells(header.stream()
-                        .map(other.header::indexOf)
-                        .map(i -> isCopied.test(i) ? student.cells().get(i) : "")
-                        .toList())));
-        return new Roster(header, pointsPossible, teamColumn, all, namedColumns);
+        for (Student student : other.without(byKey().keySet()).students) {
+            all.add(student.withCells(cellsFrom(other, student.cells(), isCopied)));
+        }
+        return with(all);
+    }
+
+    /** A {@code row} of {@code other}, in the columns of this list. */
+    private List<String> cellsFrom(Roster other, List<String> row, IntPredicate isCopied) {
+        return header.stream()
+                .map(other.header::indexOf)
+                .map(i -> i >= 0 && isCopied.test(i) ? row.get(i) : "")
+                .toList();
     }
 
     /** The same students and teams, with the cells of a newer {@code export} from the platform. */
@@ -262,11 +268,7 @@ public record Roster(
         boolean keepsTeams = header.contains(earlier.teamColumn) && !earlier.teamColumn.isEmpty();
         boolean keepsNoTeams = earlier.teamColumn.isEmpty() && earlier.header.contains(teamColumn);
         List<String> maxima = pointsPossible.isEmpty() && comesFromCanvas() && !earlier.pointsPossible.isEmpty()
-                ? header.stream()
-                        .map(title -> earlier.header.contains(title)
-                                ? earlier.pointsPossible.get(earlier.header.indexOf(title))
-                                : "")
-                        .toList()
+                ? cellsFrom(earlier, earlier.pointsPossible, column -> true)
                 : pointsPossible;
         return new Roster(
                 header, maxima, keepsTeams || keepsNoTeams ? earlier.teamColumn : teamColumn, renamed, namedColumns);
@@ -278,31 +280,27 @@ public record Roster(
         Function<String, String> comparable = value -> areAccounts
                 ? Words.of(value).joined().replaceFirst("^0+", "")
                 : Words.of(value).words().stream().sorted().collect(Collectors.joining(" "));
-        Map<String, Set<String>> keysByValue = new HashMap<>();
+        SetMultimap<String, String> keysByValue = HashMultimap.create();
         for (Student student : earlier.students) {
-            values.apply(student).stream()
-                    .map(comparable)
-                    .forEach(value -> keysByValue
-                            .computeIfAbsent(value, any -> new HashSet<>())
-                            .add(student.key()));
+            values.apply(student).forEach(value -> keysByValue.put(comparable.apply(value), student.key()));
         }
-        Map<String, List<Student>> claims = new HashMap<>();
+        ListMultimap<String, Student> claims = ArrayListMultimap.create();
         for (Student student : students) {
             Set<String> found = values.apply(student).stream()
-                    .map(value -> keysByValue.getOrDefault(comparable.apply(value), Set.of()))
+                    .map(comparable.andThen(keysByValue::get))
                     .filter(keys -> keys.size() == 1)
                     .flatMap(Set::stream)
                     .collect(Collectors.toSet());
             if (found.size() == 1 || found.contains(student.key())) {
-                claims.computeIfAbsent(
-                                found.size() == 1 ? found.iterator().next() : student.key(), any -> new ArrayList<>())
-                        .add(student);
+                claims.put(found.size() == 1 ? found.iterator().next() : student.key(), student);
             }
         }
         Map<Student, String> keys = new HashMap<>();
-        claims.forEach((key, claimants) -> claimants.stream()
-                .filter(student -> claimants.size() == 1 || student.key().equals(key))
-                .forEach(student -> keys.put(student, key)));
+        claims.forEach((key, student) -> {
+            if (claims.get(key).size() == 1 || student.key().equals(key)) {
+                keys.put(student, key);
+            }
+        });
         return keys;
     }
 }

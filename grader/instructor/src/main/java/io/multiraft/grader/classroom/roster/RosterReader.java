@@ -55,7 +55,7 @@ public final class RosterReader {
     public static Roster read(Path file, Map<String, String> named, Consumer<String> notes) {
         named.values().forEach(Column::labelled);
         RosterReader reader = new RosterReader(file, named, note -> notes.accept(UntrustedText.printable(note)));
-        Sheet.in(file, named).forEach(reader::read);
+        Sheet.in(file, named, hidden -> {}).forEach(reader::read);
         if (reader.header == null) {
             throw new IllegalArgumentException(file + " has no row with the titles of its columns; add one with titles"
                     + " such as ID, Login, Email, Name, Team, 学号 or 姓名, or name yours with --roster-column id=TITLE");
@@ -80,11 +80,10 @@ public final class RosterReader {
                         && !row.cells().equals(titles.get().cells()))
                 .toList();
         if (header == null) {
+            List<List<String>> cells = rows.stream().map(Row::cells).toList();
             header = withoutEmptyEnd(titles.get().cells());
-            columns = columns(rows);
-            isWorksheet = MoodleWorksheet.of(
-                            header, rows.stream().map(Row::cells).toList())
-                    .isPresent();
+            columns = columns(rows, Column.allOf(header, cells, named));
+            isWorksheet = MoodleWorksheet.of(header, cells).isPresent();
         }
         for (Row row : rows) {
             if (sheet.name().isEmpty()
@@ -106,8 +105,7 @@ public final class RosterReader {
     }
 
     /** A column "ID" that only numbers the rows is not used if there is a real id. */
-    private List<Column> columns(List<Row> rows) {
-        List<Column> kinds = Column.allOf(header, rows.stream().map(Row::cells).toList(), named);
+    private List<Column> columns(List<Row> rows, List<Column> kinds) {
         for (int i = 0; i < kinds.size(); i++) {
             int column = i;
             boolean numbersRows = IntStream.range(0, Math.min(3, rows.size()))

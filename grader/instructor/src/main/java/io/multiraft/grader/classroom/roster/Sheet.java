@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.roster;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
@@ -20,7 +22,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
@@ -49,7 +50,11 @@ record Sheet(String name, List<Row> rows) {
     /** A row and its number in the file, from 1. */
     record Row(long number, List<String> cells) {
         String cell(int column) {
-            return column < cells.size() ? cells.get(column) : "";
+            return Iterables.get(cells, column, "");
+        }
+
+        private Row with(int column, String value) {
+            return new Row(number, Roster.withCell(cells, column, value));
         }
 
         private long identifyingColumns(Map<String, String> named) {
@@ -62,10 +67,9 @@ record Sheet(String name, List<Row> rows) {
 
     /** The row with the titles of the columns: the first of those with the most known titles. */
     Optional<Row> header(Map<String, String> named) {
+        List<List<String>> cells = Lists.transform(rows, Row::cells);
         if (rows.size() > 1
-                && MoodleWorksheet.of(
-                                rows.get(0).cells(),
-                                rows.stream().skip(1).map(Row::cells).toList())
+                && MoodleWorksheet.of(cells.get(0), cells.subList(1, rows.size()))
                         .isPresent()) {
             return Optional.of(rows.get(0));
         }
@@ -78,13 +82,9 @@ record Sheet(String name, List<Row> rows) {
     /**
      * Reads a file, whose format is determined by its content.
      *
+     * @param hidden receives the names of the hidden sheets, which are not read
      * @throws IllegalArgumentException if it cannot be read
      */
-    static List<Sheet> in(Path file, Map<String, String> named) {
-        return in(file, named, name -> {});
-    }
-
-    /** The same; {@code hidden} receives the names of the hidden sheets, which are not read. */
     static List<Sheet> in(Path file, Map<String, String> named, Consumer<String> hidden) {
         if (Files.isRegularFile(file)) {
             if (file.toFile().length() > MAX_BYTES) {
@@ -173,18 +173,19 @@ record Sheet(String name, List<Row> rows) {
         List<Sheet> sheets = new ArrayList<>();
         try (ReadableWorkbook workbook = new ReadableWorkbook(file.toFile(), new ReadingOptions(true, true))) {
             for (var sheet : workbook.getSheets().toList()) {
-                if (sheet.getVisibility() == SheetVisibility.VISIBLE) {
-                    List<Row> rows = new ArrayList<>();
-                    try (var stream = sheet.openStream()) {
-                        stream.filter(row -> row.getFirstNonEmptyCell().isPresent())
-                                .limit(MAX_ROWS + 1L)
-                                .forEach(row -> rows.add(new Row(
-                                        row.getRowNum(),
-                                        row.stream().map(Sheet::text).toList())));
-                    }
-                    sheets.add(new Sheet(sheet.getName(), rows).filled(MergedCells.in(file, sheet.getId()), named));
-                } else {
+                if (sheet.getVisibility() != SheetVisibility.VISIBLE) {
                     hidden.accept(sheet.getName());
+                    continue;
+                }
+                try (var stream = sheet.openStream()) {
+                    List<Row> rows = stream.filter(
+                                    row -> row.getFirstNonEmptyCell().isPresent())
+                            .limit(MAX_ROWS + 1L)
+                            .map(row -> new Row(
+                                    row.getRowNum(),
+                                    row.stream().map(Sheet::text).toList()))
+                            .toList();
+                    sheets.add(new Sheet(sheet.getName(), rows).filled(MergedCells.in(file, sheet.getId()), named));
                 }
             }
         } catch (IOException | RuntimeException e) {
@@ -206,11 +207,7 @@ record Sheet(String name, List<Row> rows) {
                     && column < titles.cells().size()
                     && !Column.of(titles.cell(column), named).identifies()) {
                 byNumber.subMap(first.number(), range.getLastRow() + 2L)
-                        .replaceAll((number, row) -> new Row(
-                                number,
-                                IntStream.range(0, titles.cells().size())
-                                        .mapToObj(i -> (i == column ? first : row).cell(i))
-                                        .toList()));
+                        .replaceAll((number, row) -> row.with(column, first.cell(column)));
             }
         }
         return new Sheet(name, List.copyOf(byNumber.values()));

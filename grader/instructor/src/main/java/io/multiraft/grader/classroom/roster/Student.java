@@ -39,6 +39,10 @@ public record Student(String key, List<String> names, List<String> accounts, Lis
         return new Student(key, names, accounts, newCells);
     }
 
+    Student withCell(int column, String value) {
+        return withCells(Roster.withCell(cells, column, value));
+    }
+
     Student withKey(String newKey) {
         return new Student(newKey, names, accounts, cells);
     }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.roster;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.text.Names;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,15 +42,17 @@ public final class StudentIndex {
     /** The words from {@code start} up to {@code end}, exclusive, fit each of {@code students}. */
     private record Mention(Kind kind, int start, int end, Set<Student> students) {}
 
+    private record Spelling(Kind kind, String joined) {}
+
     private final Roster roster;
     private final Map<String, Student> byKey;
     private final Map<String, List<Student>> teams;
     private final Map<String, String> teamsByKey;
     private final Set<Integer> idLengths = new HashSet<>();
-    private final Map<Kind, Map<String, Set<Student>>> exact = new EnumMap<>(Kind.class);
+    private final SetMultimap<Spelling, Student> exact = LinkedHashMultimap.create();
 
     /** Other spellings, which count only if they are nobody's exact one. */
-    private final Map<Kind, Map<String, Set<Student>>> variants = new EnumMap<>(Kind.class);
+    private final SetMultimap<Spelling, Student> variants = LinkedHashMultimap.create();
 
     /** Creates the index of {@code roster}. */
     public StudentIndex(Roster roster) {
@@ -58,10 +60,6 @@ public final class StudentIndex {
         this.byKey = roster.byKey();
         this.teams = roster.teams();
         this.teamsByKey = roster.teamsByKey();
-        for (Kind kind : Kind.values()) {
-            exact.put(kind, new HashMap<>());
-            variants.put(kind, new HashMap<>());
-        }
         for (Student student : roster.students()) {
             student.accounts().forEach(account -> addAccount(account, student));
             student.names().forEach(name -> addName(name, student));
@@ -123,8 +121,8 @@ public final class StudentIndex {
         }
     }
 
-    private static void add(Map<Kind, Map<String, Set<Student>>> index, Kind kind, String text, Student student) {
-        index.get(kind).computeIfAbsent(text, any -> new LinkedHashSet<>()).add(student);
+    private static void add(SetMultimap<Spelling, Student> index, Kind kind, String text, Student student) {
+        index.put(new Spelling(kind, text), student);
     }
 
     private static String withoutZeros(String text) {
@@ -132,8 +130,8 @@ public final class StudentIndex {
     }
 
     private Set<Student> lookUp(Kind kind, String joined) {
-        Set<Student> found = exact.get(kind).get(joined);
-        return found != null ? found : variants.get(kind).getOrDefault(withoutZeros(joined), Set.of());
+        Set<Student> found = exact.get(new Spelling(kind, joined));
+        return found.isEmpty() ? variants.get(new Spelling(kind, withoutZeros(joined))) : found;
     }
 
     /** Of accounts that differ only in punctuation, the one that {@code text} spells exactly is meant. */
@@ -174,9 +172,11 @@ public final class StudentIndex {
         return List.copyOf(lookUp(Kind.ACCOUNT, Words.of(text).joined(), text));
     }
 
-    /** {@code student} and the other members of the same team. */
-    public List<Student> teamWith(Student student) {
-        return teamOf(student).map(teams::get).orElse(List.of(student));
+    /** {@code students} and the other members of their teams. */
+    public Set<Student> withTeams(Collection<Student> students) {
+        return students.stream()
+                .flatMap(student -> teamOf(student).map(teams::get).orElse(List.of(student)).stream())
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -286,8 +286,7 @@ public final class StudentIndex {
                         .forEach(mention -> owners.addAll(certainStudents(mention, mentions)));
             }
         }
-        Set<Student> withTeams =
-                owners.stream().flatMap(owner -> teamWith(owner).stream()).collect(Collectors.toSet());
+        Set<Student> withTeams = withTeams(owners);
         if (mentions.stream().noneMatch(mention -> Collections.disjoint(mention.students(), withTeams))) {
             return Match.of(owners);
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.similarity;
 
-import io.multiraft.grader.classroom.similarity.SimilarPair.LineRange;
+import com.google.common.base.CharMatcher;
 import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.load.JavaTokens.Token;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class Fingerprints {
     private static final Pattern ESCAPE = Pattern.compile("\\\\u++(\\p{XDigit}{4})", Pattern.UNICODE_CHARACTER_CLASS);
 
     /** The compiler ignores these characters, but only in names. */
-    private static final Pattern IGNORABLE = Pattern.compile("[\\p{javaIdentifierIgnorable}&&[\\x{0}-\\x{ffff}]]");
+    private static final CharMatcher IGNORABLE = CharMatcher.forPredicate(Character::isIdentifierIgnorable);
 
     private final Map<Long, LineRange> places = new HashMap<>();
 
@@ -69,7 +69,7 @@ final class Fingerprints {
         boolean isInImport = false;
         String previousText = "";
         for (Token token : JavaTokens.of(decoded(source))) {
-            String text = token.isName() ? withoutIgnorable(token.text()) : token.text();
+            String text = token.isName() ? IGNORABLE.removeFrom(token.text()) : token.text();
             isInImport |= text.equals("import") || text.equals("package");
             boolean isIgnored = text.isEmpty() || text.startsWith("//") || text.startsWith("/*");
             if (!isInImport && !isIgnored && !text.equals("@") && !previousText.equals("@")) {
@@ -108,15 +108,6 @@ final class Fingerprints {
             i = followsEscape ? escape.end() : i + 1;
         }
         return text.toString().replaceAll("\r\n?", "\n");
-    }
-
-    private static String withoutIgnorable(String name) {
-        for (int i = 0; i < name.length(); i++) {
-            if (Character.isIdentifierIgnorable(name.charAt(i))) {
-                return IGNORABLE.matcher(name).replaceAll("");
-            }
-        }
-        return name;
     }
 
     private static String normalized(Token token) {

@@ -1,55 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.similarity;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Choice;
-import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.similarity.SimilarPair.LineRange;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.SourceTree;
-import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.skeleton.Start;
 import io.multiraft.grader.submission.StudentCode;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * How much code the submissions for a lab share with each other. Code of the skeleton does not count, and the
  * submission of a team counts once.
- *
- * @param pairs the most similar pairs, the most similar one first
- * @param comparedPairs the number of all pairs
- * @param median the median similarity of all pairs; 0 if there are none
- * @param tooShort submissions with too little code of their own to be compared
  */
-public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, double median, List<String> tooShort) {
+public final class SimilarityReport {
     private static final int MIN_FINGERPRINTS = 15;
 
     /** The median is found in a histogram with this many steps. */
     private static final int STEPS = 10_000;
 
+    private static final int MAX_PLACES = 3;
+
+    /** {@code similarity} is the fraction of the smaller submission that the other one also contains. */
     private record Candidate(int first, int second, double similarity) {}
+
+    /** A piece of code in both submissions. */
+    private record SharedCode(LineRange first, LineRange second) {}
 
     private static final Comparator<Candidate> MOST_SIMILAR_FIRST = Comparator.comparingDouble(Candidate::similarity)
             .reversed()
             .thenComparingInt(Candidate::first)
             .thenComparingInt(Candidate::second);
+
+    private final List<String> labs;
+    private final Set<Long> skeleton = new HashSet<>();
+    private final List<Choice> compared = new ArrayList<>();
+    private final long[] histogram = new long[STEPS + 1];
+    private final List<String> lines = new ArrayList<>();
 
     /**
      * Compares the stored code of all submissions.
@@ -57,87 +64,47 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
      * @param labs the labs whose packages are compared
      * @param home root of this repository, which contains the skeleton
      * @param top the number of pairs to describe
+     * @param who what the report calls a submission
      */
-    public static SimilarityReport of(
-            GradedAssignment record, List<String> labs, SortedMap<String, Choice> choices, Path home, int top) {
-
-        Set<Long> skeleton = new HashSet<>();
+    public SimilarityReport(
+            Collection<Choice> choices, List<String> labs, Path home, int top, UnaryOperator<String> who) {
+        this.labs = labs;
         for (String lab : labs) {
-            sources(FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))), "")
-                    .values()
+            Map<String, String> given = sources(FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))), "");
+            Iterables.concat(given.values(), Start.entryPoints(lab).values())
                     .forEach(source -> skeleton.addAll(Fingerprints.allHashes(source)));
-            Start.entryPoints(lab).values().forEach(source -> skeleton.addAll(Fingerprints.allHashes(source)));
         }
-        Function<String, Fingerprints> fingerprints = name -> {
-            Fingerprints found = new Fingerprints();
-            List<Revision> revisions = choices.get(name).attempt().revisions();
-            if (revisions.isEmpty()) {
-                return found;
-            }
-            SortedMap<String, byte[]> code =
-                    record.store().code(revisions.getLast().code());
-            for (String lab : labs) {
-                sources(code, StudentCode.folderOf(lab)).forEach((file, source) -> found.add(file, source, skeleton));
-            }
-            return found;
-        };
-        List<String> all = onePerTeam(choices.values());
-        List<long[]> hashes =
-                all.parallelStream().map(fingerprints).map(Fingerprints::hashes).toList();
-        Map<Boolean, List<Integer>> byLength = IntStream.range(0, all.size())
-                .boxed()
-                .collect(Collectors.partitioningBy(i -> hashes.get(i).length >= MIN_FINGERPRINTS));
-        List<String> names = byLength.get(true).stream().map(all::get).toList();
-        long[] histogram = new long[STEPS + 1];
-        List<SimilarPair> pairs =
-                mostSimilar(byLength.get(true).stream().map(hashes::get).toList(), top, histogram).stream()
-                        .map(pair -> describe(
-                                names.get(pair.first()),
-                                names.get(pair.second()),
-                                pair.similarity(),
-                                fingerprints,
-                                name -> traces(choices.get(name))))
-                        .toList();
-        long compared = (long) names.size() * (names.size() - 1) / 2;
-        return new SimilarityReport(
-                pairs,
-                compared,
-                median(histogram, compared),
-                byLength.get(false).stream().map(all::get).toList());
-    }
-
-    private static List<String> onePerTeam(Collection<Choice> choices) {
         Set<String> teams = new HashSet<>();
-        return choices.stream()
-                .filter(choice -> choice.arrival().team() == null
-                        || teams.add(choice.arrival().team()))
-                .map(Choice::submission)
+        List<Choice> all = choices.stream()
+                .filter(choice -> choice.team() == null || teams.add(choice.team()))
                 .toList();
-    }
-
-    /** Also counts the similarities of all pairs in {@code histogram}. */
-    private static List<Candidate> mostSimilar(List<long[]> hashes, int top, long[] histogram) {
-        FingerprintIndex index = new FingerprintIndex(hashes);
-        PriorityQueue<Candidate> best = new PriorityQueue<>(MOST_SIMILAR_FIRST.reversed());
-        for (int second = 0; second < hashes.size(); second++) {
-            int[] shared = index.sharedWithEarlier(second);
-            for (int first = 0; first < second; first++) {
-                double similarity =
-                        (double) shared[first] / Math.min(hashes.get(first).length, hashes.get(second).length);
-                histogram[(int) (similarity * STEPS)]++;
-                if (best.size() < top
-                        || (top > 0 && similarity >= best.element().similarity())) {
-                    best.add(new Candidate(first, second, similarity));
-                    if (best.size() > top) {
-                        best.remove();
-                    }
-                }
+        List<long[]> hashes = new ArrayList<>(all.parallelStream()
+                .map(choice -> fingerprints(choice).hashes())
+                .toList());
+        List<String> tooShort = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            if (hashes.get(i).length < MIN_FINGERPRINTS) {
+                tooShort.add(all.get(i).submission());
+            } else {
+                compared.add(all.get(i));
             }
         }
-        return best.stream().sorted(MOST_SIMILAR_FIRST).toList();
+        hashes.removeIf(each -> each.length < MIN_FINGERPRINTS);
+        long pairs = (long) compared.size() * (compared.size() - 1) / 2;
+        mostSimilar(hashes, (int) Math.clamp(top, 0L, pairs)).forEach(pair -> describe(pair, who));
+        lines.add("Compared pairs: " + pairs + ". Median similarity: " + Math.round(100 * median(pairs)) + "%.");
+        if (!tooShort.isEmpty()) {
+            lines.add("Not compared, because there is too little code: " + String.join(", ", tooShort));
+        }
     }
 
-    private static double median(long[] histogram, long pairs) {
+    /** The most similar pairs, the most similar one first, and a summary of all. */
+    public List<String> lines() {
+        return lines;
+    }
+
+    /** The median similarity of all {@code pairs}; 0 if there are none. */
+    private double median(long pairs) {
         long above = 0;
         for (int step = STEPS; step > 0; step--) {
             above += histogram[step];
@@ -148,46 +115,75 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
         return 0;
     }
 
-    private static SimilarPair describe(
-            String first,
-            String second,
-            double similarity,
-            Function<String, Fingerprints> fingerprints,
-            Function<String, Map<String, String>> traces) {
-        Map<Long, LineRange> otherPlaces = fingerprints.apply(second).places();
-        List<Map.Entry<Long, LineRange>> shared = fingerprints.apply(first).places().entrySet().stream()
-                .filter(entry -> otherPlaces.containsKey(entry.getKey()))
-                .sorted(Map.Entry.comparingByValue(
-                        Comparator.comparing(LineRange::file).thenComparing(LineRange::firstLine)))
-                .toList();
-        Map<String, String> ownTraces = traces.apply(first);
-        Map<String, String> otherTraces = traces.apply(second);
-        List<String> compared =
-                ownTraces.keySet().stream().filter(otherTraces::containsKey).toList();
-        return new SimilarPair(
-                first,
-                second,
-                similarity,
-                SimilarPair.combine(
-                        shared.stream().map(Map.Entry::getValue).toList(),
-                        shared.stream()
-                                .map(entry -> otherPlaces.get(entry.getKey()))
-                                .toList()),
-                (int) compared.stream()
-                        .filter(test -> ownTraces.get(test).equals(otherTraces.get(test)))
-                        .count(),
-                compared.size());
+    private Fingerprints fingerprints(Choice choice) {
+        Fingerprints found = new Fingerprints();
+        List<Revision> revisions = choice.attempt().revisions();
+        Map<String, byte[]> code = revisions.isEmpty()
+                ? Map.of()
+                : choice.lab().store().code(revisions.getLast().code());
+        for (String lab : labs) {
+            sources(code, StudentCode.folderOf(lab)).forEach((file, source) -> found.add(file, source, skeleton));
+        }
+        return found;
+    }
+
+    /** Also counts the similarities of all pairs in the {@link #histogram}. */
+    private List<Candidate> mostSimilar(List<long[]> hashes, int top) {
+        FingerprintIndex index = new FingerprintIndex(hashes);
+        Stream<Candidate> all = IntStream.range(0, hashes.size()).boxed().mapMulti((second, candidates) -> {
+            int[] shared = index.sharedWithEarlier(second);
+            for (int first = 0; first < second; first++) {
+                double similarity =
+                        (double) shared[first] / Math.min(hashes.get(first).length, hashes.get(second).length);
+                histogram[(int) (similarity * STEPS)]++;
+                candidates.accept(new Candidate(first, second, similarity));
+            }
+        });
+        return all.collect(Comparators.least(top, MOST_SIMILAR_FIRST));
+    }
+
+    private void describe(Candidate pair, UnaryOperator<String> who) {
+        Choice first = compared.get(pair.first());
+        Choice second = compared.get(pair.second());
+        Map<String, String> ownTraces = traces(first);
+        Map<String, String> otherTraces = traces(second);
+        int same =
+                Sets.intersection(ownTraces.entrySet(), otherTraces.entrySet()).size();
+        int passedByBoth =
+                Sets.intersection(ownTraces.keySet(), otherTraces.keySet()).size();
+        lines.add(String.format(Locale.ROOT, "%3.0f%%  ", 100 * pair.similarity()) + who.apply(first.submission())
+                + "  and  " + who.apply(second.submission())
+                + (passedByBoth == 0 ? "" : "  (same behaviour in " + same + " of " + passedByBoth + " tests)"));
+        sharedBy(fingerprints(first).places(), fingerprints(second).places()).stream()
+                .sorted(Comparator.comparing(code -> -code.first().length()))
+                .limit(MAX_PLACES)
+                .forEach(code -> lines.add("      " + code.first() + "  =  " + code.second()));
+    }
+
+    /** Combines the places of the fingerprints that two submissions share into longer pieces. */
+    private static List<SharedCode> sharedBy(Map<Long, LineRange> first, Map<Long, LineRange> second) {
+        List<Long> shared = new ArrayList<>(Sets.intersection(first.keySet(), second.keySet()));
+        shared.sort(Comparator.comparing(first::get, LineRange.IN_ORDER));
+        List<SharedCode> pieces = new ArrayList<>();
+        for (Long fingerprint : shared) {
+            SharedCode next = new SharedCode(first.get(fingerprint), second.get(fingerprint));
+            SharedCode last = Iterables.getLast(pieces, null);
+            if (last != null && last.first.isContinuedBy(next.first) && last.second.isContinuedBy(next.second)) {
+                pieces.removeLast();
+                next = new SharedCode(last.first.join(next.first), last.second.join(next.second));
+            }
+            pieces.add(next);
+        }
+        return pieces;
     }
 
     /** By test: the trace hash, if the submission has passed the test. */
     private static Map<String, String> traces(Choice choice) {
         Map<String, String> hashes = new HashMap<>();
-        choice.result().map(SubmissionResult::report).stream()
-                .flatMap(report -> report.labs().stream())
-                .flatMap(each -> each.steps().stream())
-                .flatMap(step -> step.tests().stream())
+        choice.result().stream()
+                .flatMap(SubmissionResult::tests)
                 .filter(test -> test.status() == Status.PASSED)
-                .forEach((GradeReport.Test test) -> hashes.put(test.name(), test.traceHash()));
+                .forEach(test -> hashes.put(test.name(), test.traceHash()));
         return hashes;
     }
 

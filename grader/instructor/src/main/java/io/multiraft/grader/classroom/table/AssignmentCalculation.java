@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.classroom.Attempt;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.text.Quantity;
 import io.multiraft.grader.text.Text;
@@ -14,19 +18,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Computes the grades of one assignment from its facts and the rules. It knows nothing of what was returned. */
 final class AssignmentCalculation {
-    /**
-     * The grade of one row.
-     *
-     * @param choice null if nothing was handed in
-     * @param toGrade the attempts that have to be read or graded before the grade is known, the most promising first
-     * @param entry what the record would store for the grade; null if it is open
-     * @param left the free days for later assignments
-     */
-    record Computed(LabGrade grade, Choice choice, List<Attempt> toGrade, ReturnedGrade entry, FreeDays left) {}
-
     private final GradedAssignment lab;
     private final ClassMembers members;
     private final Map<String, FreeDays> freeDays;
@@ -36,36 +31,42 @@ final class AssignmentCalculation {
     private final Map<String, Candidates> candidates = new LinkedHashMap<>();
     private final List<SubmissionResult> results = new ArrayList<>();
     private final PossiblePoints possible;
-    private final Map<String, List<Correction>> corrections;
+    private final ListMultimap<String, Correction> corrections;
     private final Map<String, LabGrade> excused = new HashMap<>();
 
-    /** {@code freeDays} has what the earlier assignments have left to each row. */
+    /** {@code left} has the free days that the earlier assignments have left to each row. */
     AssignmentCalculation(
-            GradedAssignment lab,
-            GradingRules rules,
-            ClassMembers members,
-            Map<String, FreeDays> freeDays,
-            Notes notes) {
+            GradedAssignment lab, GradingRules rules, ClassMembers members, Map<String, FreeDays> left, Notes notes) {
         this.lab = lab;
         this.members = members;
-        this.freeDays = Map.copyOf(freeDays);
+        this.freeDays = Map.copyOf(left);
         this.notes = notes;
         Deadlines deadlines = new Deadlines(lab, rules, members);
         lateness = new Lateness(lab, rules, deadlines, members, notes);
         open = new OpenGrades(lab, members, deadlines);
         for (String key : members.keys()) {
             members.submission(key, lab.name())
-                    .ifPresent(name -> candidates.put(
-                            key, new Candidates(lab, key, name, lateness, open, rules, freeDays.get(key))));
+                    .map(name -> new Candidates(key, Choice.allOf(lab, name), lateness, open, rules, left.get(key)))
+                    .ifPresent(own -> candidates.put(key, own));
         }
         candidates.values().forEach(each -> each.choice().result().ifPresent(results::add));
         possible = new PossiblePoints(
                 results.stream().mapToLong(SubmissionResult::max).max().orElse(0),
                 results.stream().mapToLong(lab.store()::bonusOf).max().orElse(0));
-        if (possible.kind() == PossiblePoints.Kind.ONLY_BONUS && rules.weights().isEmpty()) {
+        if (possible.hasOnlyBonus() && rules.weights().isEmpty()) {
             notes.toDecide(lab.name() + " has only a bonus of " + Quantity.of(possible.bonus(), "point")
                     + ", but without weights it adds as much to the total as a whole assignment; set weights in "
                     + ResultFolder.RULES);
+        }
+        if (results.stream()
+                        .filter(SubmissionResult::dependsOnSettings)
+                        .map(SubmissionResult::settings)
+                        .distinct()
+                        .count()
+                > 1) {
+            notes.toExplain(
+                    "the results of " + lab.name() + " come from different seeds, options or versions of the grader;"
+                            + " to grade all alike, run " + lab.commandToGradeAgain());
         }
         corrections = members.corrections(lab.name(), rules);
         addExcused(rules);
@@ -74,9 +75,10 @@ final class AssignmentCalculation {
     private void addExcused(GradingRules rules) {
         LabGrade onPlatform = LabGrade.withoutResult(
                 Remark.of(Text.of("feedback.excused-by-platform")), possible, LabGrade.State.EXCUSED);
-        lab.roster()
-                .flatMap(own -> GradeColumn.ofLab(lab.name(), own).map(column -> column.excusedIn(own)))
-                .ifPresent(keys -> keys.forEach(key -> excused.put(key, onPlatform)));
+        Map<String, String> cells = lab.roster()
+                .flatMap(own -> GradeColumn.ofLab(lab.name(), own).map(column -> column.gradesIn(own)))
+                .orElse(Map.of());
+        Maps.filterValues(cells, LabGrade.EXCUSED::equalsIgnoreCase).forEach((key, _) -> excused.put(key, onPlatform));
         members.byRow("excused", lab.name(), rules.excused())
                 .forEach((key, why) -> excused.put(key, LabGrade.excused(why, possible)));
     }
@@ -86,20 +88,33 @@ final class AssignmentCalculation {
         return results;
     }
 
-    boolean hasUnclaimedFiles() {
-        return open.hasUnclaimedFiles();
+    /** Names the files that belong to nobody, unless the note about the open ones of these {@code grades} does. */
+    void noteUnownedFiles(Map<String, LabGrade> grades) {
+        Set<String> withoutUpload = Sets.difference(grades.keySet(), candidates.keySet());
+        if (lab.facts().checksUploads()
+                && withoutUpload.stream().map(grades::get).anyMatch(LabGrade::isOpen)) {
+            return;
+        }
+        ListMultimap<String, String> strays =
+                MultimapBuilder.treeKeys().arrayListValues().build();
+        lab.facts().strays().forEach(stray -> strays.put(stray.download(), stray.name()));
+        for (String download : strays.keySet()) {
+            notes.toDecide(lab.name() + ": these files in " + Download.shortName(download)
+                    + " belong to nobody, and are not graded: " + Notes.some(strays.get(download))
+                    + "; grade that download again with --assign FILE=ID or --assign FILE=nobody");
+        }
     }
 
     /** Call this once for each row. */
-    Computed of(String key) {
-        List<Correction> entries = corrections.getOrDefault(key, List.of());
+    Standing of(String key) {
+        List<Correction> entries = corrections.get(key);
         Candidates.Outcome outcome = beforeCorrections(key, entries);
         LabGrade grade = outcome.grade().settled(excused.containsKey(key) ? List.of() : entries, outcome.doubts());
         Candidates own = candidates.get(key);
         Choice choice = own == null ? null : own.choice();
         ReturnedGrade entry =
                 grade.isOpen() ? null : ReturnedGrade.of(outcome.grade(), grade, choice, outcome.freeDays());
-        return new Computed(grade, choice, own == null ? List.of() : own.toGrade(), entry, outcome.left());
+        return new Standing(grade, choice, own == null ? List.of() : own.toGrade(), outcome.left(), entry, null, true);
     }
 
     private Candidates.Outcome beforeCorrections(String key, List<Correction> entries) {
@@ -113,11 +128,9 @@ final class AssignmentCalculation {
             List<Doubt> doubts = members.isStranger(key) ? List.of() : open.withoutUpload(key);
             return new Candidates.Outcome(withoutUpload(doubts.isEmpty()), doubts, 0, freeDays.get(key));
         }
-        Choice choice = candidates.get(key).choice();
-        lateness.explainExtension(key, choice);
-        return candidates
-                .get(key)
-                .deductFrom(graded(choice, key), entries.stream().anyMatch(Correction::setsGrade));
+        Candidates own = candidates.get(key);
+        lateness.explainExtension(key, own.choice());
+        return own.deductFrom(graded(own.choice(), key), entries.stream().anyMatch(Correction::setsGrade));
     }
 
     /** The points that the tests have given to the attempt that counts. */
@@ -127,11 +140,9 @@ final class AssignmentCalculation {
         }
         LabGrade grade = LabGrade.of(choice.result().orElseThrow()).withBonus(possible.bonus());
         if (members.isStranger(key)) {
-            return grade.with(grade.points(), Text.of("feedback.not-in-roster"));
+            return grade.with(Text.of("feedback.not-in-roster"));
         }
-        return choice.submission().equals(key)
-                ? grade
-                : grade.with(grade.points(), Text.of("feedback.graded-as", choice.submission()));
+        return choice.submission().equals(key) ? grade : grade.with(Text.of("feedback.graded-as", choice.submission()));
     }
 
     private LabGrade withoutUpload(boolean isCertain) {

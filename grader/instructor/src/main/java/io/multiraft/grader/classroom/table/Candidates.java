@@ -52,14 +52,13 @@ final class Candidates {
 
     /** Where the last attempt counts instead of the best, it is the last candidate that can earn any points. */
     Candidates(
-            GradedAssignment lab,
             String key,
-            String submission,
+            List<Choice> attempts,
             Lateness lateness,
             OpenGrades open,
             GradingRules rules,
             FreeDays available) {
-        List<Choice> attempts = Choice.allOf(lab, submission);
+        GradedAssignment lab = attempts.get(0).lab();
         boolean countsBest =
                 rules.countsBest().getOrDefault(lab.name(), lab.facts().choosesBest());
         rule = rules.late();
@@ -71,12 +70,12 @@ final class Candidates {
         Candidate last = Iterables.getLast(viable, all.getLast());
         contenders.addAll(countsBest && viable.size() > 1 ? contendersAmong(viable, lab) : List.of(last));
         counting = contenders.get(0);
+        String code = counting.choice().upload().code();
         List<Choice> outscored = viable.stream()
                 .skip(viable.indexOf(counting) + 1L)
                 .filter(each -> !contenders.contains(each))
                 .map(Candidate::choice)
-                .filter(each -> !Objects.equals(
-                        each.upload().code(), counting.choice().upload().code()))
+                .filter(each -> !Objects.equals(each.upload().code(), code))
                 .toList();
         choice = counting.choice()
                 .beside(attempts.subList(attempts.indexOf(last.choice()) + 1, attempts.size()), outscored);
@@ -130,7 +129,7 @@ final class Candidates {
         LabGrade grade = graded;
         for (Candidate rival : Iterables.skip(contenders, 1)) { // its remarks may say why it is not known
             for (Text remark : rival.choice().upload().arrival().translatableRemarks()) {
-                grade = grade.with(grade.points(), remark);
+                grade = grade.with(remark);
             }
         }
         List<Doubt> doubts = new ArrayList<>();
@@ -146,7 +145,7 @@ final class Candidates {
                 doubts.isEmpty() || isSet ? available.minus(least, most) : available.minus(0, mostFreeDaysOfAny());
         if (rule.percent(delay.days(), least) != rule.percent(delay.days(), most)) {
             doubts.add(new Doubt(Text.of("feedback.free-days-open"), "settle that grade first"));
-            return new Outcome(grade.with(grade.points(), delay.text()), doubts, most, available.minus(0, most));
+            return new Outcome(grade.with(delay.text()), doubts, most, available.minus(0, most));
         }
         return new Outcome(delay.doubt().isPresent() ? grade : grade.late(delay, rule, most), doubts, most, left);
     }

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.roster.Roster;
@@ -8,22 +14,21 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.text.Names;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Who gets a row in the grade table, and under which name the results folder has each of their results. */
 final class ClassMembers {
     private final boolean isStrict;
     private final Map<String, Optional<StudentIndex>> indexes = new HashMap<>();
-    private final Set<String> rosterKeys = new HashSet<>();
+    private final Map<String, Student> students;
 
     /** The name of the submission by lab, by the key of the row. */
     private final Map<String, Map<String, String>> submissions = new LinkedHashMap<>();
@@ -33,27 +38,24 @@ final class ClassMembers {
         this.isStrict = isStrict;
         Optional<Roster> roster = semester.roster();
         roster.ifPresent(each -> each.students().forEach(student -> submissions.put(student.key(), new HashMap<>())));
-        rosterKeys.addAll(submissions.keySet());
+        students = roster.map(Roster::byKey).orElse(Map.of());
         Map<String, Map<String, String>> others = new TreeMap<>();
         for (String lab : semester.labs().keySet()) {
             indexes.put(lab, semester.rosterOf(lab).map(StudentIndex::new));
             Map<Boolean, List<String>> names =
-                    semester.lab(lab).submissions().stream().collect(Collectors.partitioningBy(rosterKeys::contains));
+                    semester.lab(lab).submissions().stream().collect(Collectors.partitioningBy(students::containsKey));
             names.get(true).forEach(name -> submissions.get(name).put(lab, name));
-            Map<String, Long> claims = names.get(false).stream()
-                    .flatMap(name -> studentsIn(name, lab).stream())
-                    .collect(Collectors.groupingBy(key -> key, Collectors.counting()));
-            for (String name : names.get(false)) {
-                List<String> keys = studentsIn(name, lab);
-                if (!keys.isEmpty()
-                        && keys.stream()
-                                .allMatch(key -> claims.get(key) == 1
-                                        && !submissions.get(key).containsKey(lab))) {
+            Map<String, List<String>> mentioned = Maps.toMap(names.get(false), name -> studentsIn(name, lab));
+            Multiset<String> claims = HashMultiset.create(Iterables.concat(mentioned.values()));
+            mentioned.forEach((name, keys) -> {
+                Predicate<String> isFree =
+                        key -> claims.count(key) == 1 && !submissions.get(key).containsKey(lab);
+                if (!keys.isEmpty() && keys.stream().allMatch(isFree)) {
                     keys.forEach(key -> submissions.get(key).put(lab, name));
                 } else {
                     others.computeIfAbsent(name, any -> new HashMap<>()).put(lab, name);
                 }
-            }
+            });
         }
         submissions.putAll(others);
     }
@@ -62,7 +64,7 @@ final class ClassMembers {
     private List<String> studentsIn(String submission, String lab) {
         return indexes.get(lab).map(each -> DownloadContents.ownersOf(submission, each)).orElse(List.of()).stream()
                 .map(Student::key)
-                .filter(rosterKeys::contains)
+                .filter(students::containsKey)
                 .toList();
     }
 
@@ -72,12 +74,16 @@ final class ClassMembers {
     }
 
     boolean hasRoster() {
-        return !rosterKeys.isEmpty();
+        return !students.isEmpty();
     }
 
     /** Whether there is a roster, and {@code key} is not on it. */
     boolean isStranger(String key) {
-        return hasRoster() && !rosterKeys.contains(key);
+        return hasRoster() && student(key).isEmpty();
+    }
+
+    Optional<Student> student(String key) {
+        return Optional.ofNullable(students.get(key));
     }
 
     /** The name of the submission of the row {@code key} for {@code lab}; empty if there is none. */
@@ -104,25 +110,24 @@ final class ClassMembers {
                     .toList();
         }
         if (keys.isEmpty() && isStrict) {
-            throw new IllegalArgumentException("the rules contain the "
-                    + (index.isPresent() ? "student " : "submission ")
-                    + who + ", " + (index.isPresent() ? "who is not in the roster of " + lab : "which does not exist")
-                    + index.map(each -> each.suggestion(who)).orElseGet(() -> Names.suggestion(who, keys().stream())));
+            String unknown = index.map(
+                            each -> "student " + who + ", who is not in the roster of " + lab + each.suggestion(who))
+                    .orElseGet(() ->
+                            "submission " + who + ", which does not exist" + Names.suggestion(who, keys().stream()));
+            throw new IllegalArgumentException("the rules contain the " + unknown);
         }
         return keys;
     }
 
     /** The corrections for the assignment or hunt {@code lab}, by the keys of the rows. */
-    Map<String, List<Correction>> corrections(String lab, GradingRules rules) {
-        Map<String, List<Correction>> byRow = new HashMap<>();
+    ListMultimap<String, Correction> corrections(String lab, GradingRules rules) {
+        ListMultimap<String, Correction> byRow = ArrayListMultimap.create();
         for (Correction correction : rules.corrections()) {
             if (correction.lab().equals(lab)) {
-                named(correction.submission(), lab)
-                        .forEach(key -> byRow.computeIfAbsent(key, any -> new ArrayList<>())
-                                .add(correction));
+                named(correction.submission(), lab).forEach(key -> byRow.put(key, correction));
             }
         }
-        byRow.forEach((key, entries) -> {
+        byRow.asMap().forEach((key, entries) -> {
             if (entries.size() > 1 && entries.stream().anyMatch(Correction::setsGrade)) {
                 throw new IllegalArgumentException("the rules set the grade of " + key + " in " + lab
                         + " in percent, and have another correction for it; keep one of them");

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeAndResults;
 import io.multiraft.grader.classroom.GradedAssignment;
-import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
@@ -14,6 +13,7 @@ import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.report.GradeReport;
@@ -30,38 +30,39 @@ import java.util.stream.Collectors;
 /** Shows how the grades of one student came about. It has the instructor's private reasons, but no seed and no test. */
 public final class Explanation {
     private static final int SHOWN_HASH_LENGTH = 8;
+    private static final DateTimeFormatter DEADLINE =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss VV", Locale.ROOT);
 
-    private final ResultFolder results;
+    private final GradeTable table;
     private final GradingRules rules;
     private final Row row;
     private final List<String> lines = new ArrayList<>();
 
-    private Explanation(ResultFolder results, GradingRules rules, Row row) {
-        this.results = results;
+    /** Explains {@code row} of {@code table}, which was computed with {@code rules}. */
+    public Explanation(GradeTable table, GradingRules rules, Row row) {
+        this.table = table;
         this.rules = rules;
         this.row = row;
-    }
-
-    /** The lines for {@code row} of {@code table}, which was computed from {@code results} with {@code rules}. */
-    public static List<String> lines(ResultFolder results, GradeTable table, GradingRules rules, Row row) {
-        Explanation explanation = new Explanation(results, rules, row);
-        explanation.lines.add(row.who());
-        table.columns().forEach(name -> explanation.addGrade(name, table.semester()));
-        explanation.addTotal();
+        lines.add(row.who());
+        table.columns().forEach(this::addGrade);
+        addTotal();
         List<String> details = table.details().stream()
                 .filter(detail -> detail.key() == null || detail.key().equals(row.name()))
                 .map(GradeTable.Detail::text)
                 .distinct()
                 .toList();
         if (!details.isEmpty()) {
-            explanation.lines.add("");
-            explanation.lines.addAll(details);
+            lines.add("");
+            lines.addAll(details);
         }
-        return explanation.lines.stream().map(UntrustedText::printable).toList();
     }
 
-    private void addGrade(String name, Semester semester) {
-        LabGrade grade = row.grades().get(name);
+    public List<String> lines() {
+        return lines.stream().map(UntrustedText::printable).toList();
+    }
+
+    private void addGrade(String name) {
+        LabGrade grade = row.grade(name);
         lines.add("");
         lines.add(name + ": "
                 + switch (grade.state()) {
@@ -70,8 +71,8 @@ public final class Explanation {
                     case OPEN -> "open";
                     case EXCUSED -> "excused";
                 });
-        if (semester.labs().containsKey(name)) {
-            addAttempts(semester.lab(name));
+        if (!Semester.isHunt(name)) {
+            addAttempts(table.semester().lab(name));
         }
         grade.remarks().forEach(remark -> lines.add("  " + remark));
         grade.doubts().stream()
@@ -80,19 +81,20 @@ public final class Explanation {
     }
 
     private void addAttempts(GradedAssignment lab) {
-        lab.roster()
-                .ifPresent(roster -> Optional.ofNullable(roster.teamsByKey().get(row.name()))
-                        .ifPresent(team -> lines.add("  team " + team + ": "
-                                + StudentIndex.describe(roster.teams().get(team)))));
-        Optional.ofNullable(rules.deadlines().get(lab.name()))
-                .ifPresent(deadline -> lines.add("  deadline: "
-                        + DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss VV", Locale.ROOT)
-                                .format(deadline)));
+        Roster roster = lab.facts().roster();
+        String team = roster == null ? null : roster.teamsByKey().get(row.name());
+        if (team != null) {
+            lines.add("  team " + team + ": "
+                    + StudentIndex.describe(roster.teams().get(team)));
+        }
+        if (rules.deadlines().containsKey(lab.name())) {
+            lines.add("  deadline: " + DEADLINE.format(rules.deadlines().get(lab.name())));
+        }
         Choice choice = row.choices().get(lab.name());
         for (int i = 0; choice != null && i < choice.attempts().size(); i++) {
             Attempt attempt = choice.attempts().get(i);
             lines.add("  attempt " + (i + 1) + " " + verdict(attempt, choice) + ": " + describe(attempt));
-            addResults(attempt, lab.store(), results.copies(lab.name()).replaced(choice.submission()));
+            addResults(attempt, lab.store(), lab.copies().replaced(choice.submission()));
         }
     }
 
@@ -124,14 +126,12 @@ public final class Explanation {
         if (attempt.rejection() != null) {
             lines.add("    " + attempt.rejection().summary());
         }
-        for (Revision revision : Iterables.skip(attempt.revisions(), attempt.rejection() == null ? 0 : 1)) {
+        for (Revision revision : attempt.tested()) {
+            Optional<SubmissionResult> result = store.result(revision);
             lines.add("    " + (revision.why() == null ? "" : "regrade (" + revision.why() + ") of ") + "code "
                     + revision.code().substring(0, SHOWN_HASH_LENGTH) + ": "
-                    + store.result(revision)
-                            .map(result -> result.summary() + steps(result))
-                            .orElse("not graded with today's settings"));
-            store.result(revision)
-                    .flatMap(store::releaseOf)
+                    + result.map(Explanation::withSteps).orElse("not graded with today's settings"));
+            result.flatMap(store::releaseOf)
                     .ifPresent(release -> lines.add("      graded by release " + release.describe()));
             addReplacedResults(revision, store, replaced);
         }
@@ -145,37 +145,31 @@ public final class Explanation {
                     && revision.code().equals(old.code())
                     && Objects.equals(revision.why(), old.regradeReason());
             if (isOfRevision && !old.settings().equals(next)) {
-                lines.add("      before: " + old.summary() + steps(old)
-                        + store.releaseOf(old)
-                                .map(release -> ", by release " + release.describe())
-                                .orElse("") + "; replaced by a grading with "
+                String release = store.releaseOf(old)
+                        .map(each -> ", by release " + each.describe())
+                        .orElse("");
+                lines.add("      before: " + withSteps(old) + release + "; replaced by a grading with "
                         + Standing.otherSettings(old.settings(), next));
                 next = old.settings();
             }
         }
     }
 
-    private static String steps(SubmissionResult result) {
-        return result.report() == null
-                ? ""
-                : result.report().labs().stream()
-                        .flatMap(lab -> lab.steps().stream())
-                        .map(step -> step.step() + " " + GradeReport.scoreText(step.score(), step.max(), step.bonus()))
-                        .collect(Collectors.joining(", ", " (", ")"));
+    private static String withSteps(SubmissionResult result) {
+        String steps = result.steps()
+                .map(step -> step.step() + " " + GradeReport.scoreText(step.score(), step.max(), step.bonus()))
+                .collect(Collectors.joining(", ", " (", ")"));
+        return result.summary() + (result.report() == null ? "" : steps);
     }
 
     private void addTotal() {
+        List<String> shares = new ArrayList<>();
+        Maps.filterValues(row.grades(), LabGrade::isFinal)
+                .forEach((name, grade) -> shares.add(name + " " + Numbers.text(100 * grade.fractionOfMax())
+                        + (grade.isOnlyBonus() ? "% as a bonus" : "%") + " with weight "
+                        + Numbers.exact(rules.weight(name))));
         lines.add("");
-        lines.add(
-                row.totalText().isEmpty()
-                        ? "total: none yet"
-                        : row.grades().entrySet().stream()
-                                .filter(grade -> grade.getValue().state() == LabGrade.State.FINAL)
-                                .map(grade -> grade.getKey() + " "
-                                        + Numbers.text(100 * grade.getValue().fractionOfMax())
-                                        + (grade.getValue().isOnlyBonus() ? "% as a bonus" : "%")
-                                        + " with weight "
-                                        + Numbers.exact(rules.weight(grade.getKey())))
-                                .collect(Collectors.joining(", ", "total: " + row.totalText() + "% (", ")")));
+        lines.add("total: "
+                + (row.totalText().isEmpty() ? "none yet" : row.totalText() + "% (" + String.join(", ", shares) + ")"));
     }
 }

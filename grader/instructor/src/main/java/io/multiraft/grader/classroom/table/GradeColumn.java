@@ -2,8 +2,8 @@
 package io.multiraft.grader.classroom.table;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.roster.Roster;
-import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.Layer;
 import java.util.List;
@@ -11,11 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The column of a platform's gradebook that a lab is returned to.
@@ -102,11 +100,8 @@ record GradeColumn(String title, double max, boolean exists) {
 
     /** The grades that {@code roster} has in this column, as they are written, by the key of the student. */
     Map<String, String> gradesIn(Roster roster) {
-        int index = roster.header().indexOf(title);
-        return roster.students().stream()
-                .filter(student -> index >= 0 && !student.cells().get(index).matches("(?i)[-\\s]*|n/a"))
-                .collect(Collectors.toMap(
-                        Student::key, student -> student.cells().get(index), (first, last) -> last));
+        Map<String, String> cells = Maps.transformValues(roster.byKey(), student -> roster.cell(student, title));
+        return Maps.filterValues(cells, cell -> !cell.matches("(?i)[-\\s]*|n/a"));
     }
 
     /** The maximum of a column as the roster has it; may be empty. */
@@ -116,14 +111,5 @@ record GradeColumn(String title, double max, boolean exists) {
             return Iterables.get(roster.students().get(0).cells(), index + 1, "");
         }
         return inTitle.find() ? inTitle.group(1) : Iterables.get(roster.pointsPossible(), index, "");
-    }
-
-    /** The keys of the students who have Canvas's mark for "excused" in this column. */
-    Set<String> excusedIn(Roster roster) {
-        int index = roster.header().indexOf(title);
-        return roster.students().stream()
-                .filter(student -> index >= 0 && student.cells().get(index).equalsIgnoreCase(LabGrade.EXCUSED))
-                .map(Student::key)
-                .collect(Collectors.toSet());
     }
 }

@@ -30,7 +30,7 @@ public record GradeRecord(String fileName) {
     /** The grades of one assignment, by the key of the row. */
     record Entries(SortedMap<String, ReturnedGrade> grades) {
         /** Sets the {@code computed} grade of the row {@code key} beside its entry. {@code rows} are the keys of all rows. */
-        Standing standingOf(String key, AssignmentCalculation.Computed computed, Set<String> rows) {
+        Standing beside(String key, Standing computed, Set<String> rows) {
             Attempt attempt =
                     computed.choice() == null ? null : computed.choice().attempt();
             ReturnedGrade returned =
@@ -39,8 +39,7 @@ public record GradeRecord(String fileName) {
                     || grades.values().stream()
                             .noneMatch(old ->
                                     old.attempt() != null && old.attempt().isSameAs(attempt));
-            return new Standing(
-                    computed.grade(), computed.choice(), computed.toGrade(), computed.entry(), returned, isNewWork);
+            return computed.beside(returned, isNewWork);
         }
 
         /** A roster gives other names to the submissions before it, so these are found by their files. Null if there is none. */
@@ -48,10 +47,7 @@ public record GradeRecord(String fileName) {
             return Maps.filterKeys(grades, name -> !rows.contains(name)).values().stream()
                     .filter(old ->
                             old.attempt() != null && old.attempt().origin().ownership() == Origin.Ownership.NAME)
-                    .filter(old -> old.attempt()
-                            .arrival()
-                            .file()
-                            .equals(attempt.arrival().file()))
+                    .filter(old -> old.attempt().file().equals(attempt.file()))
                     .findFirst()
                     .orElse(null);
         }
@@ -59,7 +55,11 @@ public record GradeRecord(String fileName) {
 
     /** Other rules give other grades, so each file of rules has a record of its own. */
     public static GradeRecord forRules(String name) {
-        return new GradeRecord("grades-" + Hashing.crc32().hashString(name, StandardCharsets.UTF_8) + ".json");
+        return new GradeRecord("grades-" + checksum(name) + ".json");
+    }
+
+    static String checksum(String text) {
+        return Hashing.crc32().hashString(text, StandardCharsets.UTF_8).toString();
     }
 
     private Path fileOf(GradedAssignment lab) {
@@ -77,12 +77,9 @@ public record GradeRecord(String fileName) {
 
     /** Records the {@code selected} grades of {@code lab}, as {@code table} shows them. An open grade leaves its entry alone. */
     public void add(GradeTable table, String lab, Predicate<Row> selected) {
-        write(
-                table,
-                lab,
-                row -> selected.test(row)
-                        && !row.standings().get(lab).isHeld()
-                        && !row.grades().get(lab).isOpen());
+        Predicate<Row> isShown =
+                row -> !row.standing(lab).isHeld() && !row.grade(lab).isOpen();
+        write(table, lab, selected.and(isShown));
     }
 
     /** Replaces the entries of these rows by their computed grades. Where that grade is open, the row has no entry any more. */
@@ -92,7 +89,7 @@ public record GradeRecord(String fileName) {
         List<Row> rows = table.rows().stream().filter(selected).toList();
         Set<String> names = table.names();
         for (Row row : rows) {
-            Standing standing = row.standings().get(lab);
+            Standing standing = row.standing(lab);
             // a roster gives other names to the submissions before it
             grades.entrySet()
                     .removeIf(old ->

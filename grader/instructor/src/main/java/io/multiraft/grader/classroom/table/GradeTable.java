@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.Semester;
+import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.course.Course;
@@ -18,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,6 +55,24 @@ public record GradeTable(
             Map<String, Choice> choices,
             Map<String, Standing> standings,
             double total) {
+        public LabGrade grade(String lab) {
+            return grades.get(lab);
+        }
+
+        public Standing standing(String lab) {
+            return standings.get(lab);
+        }
+
+        /** The attempt that counts in {@code lab}; empty if nothing was handed in. */
+        public Optional<Choice> choice(String lab) {
+            return Optional.ofNullable(choices.get(lab));
+        }
+
+        /** The verdict on this attempt; empty if there is none, or if the student is excused. */
+        public Optional<SubmissionResult> verdict(String lab) {
+            return choice(lab).filter(_ -> !grade(lab).isExcused()).flatMap(Choice::verdict);
+        }
+
         /** The total as a cell of a table; empty while a grade is open, or if all are excused. */
         public String totalText() {
             return Double.isNaN(total) ? "" : Numbers.text(total);
@@ -59,7 +81,7 @@ public record GradeTable(
         /** How the grade in {@code lab} differs from the returned one. */
         public String changeIn(String lab) {
             return UntrustedText.printable(
-                    who() + ", " + lab + ": " + standings.get(lab).change());
+                    who() + ", " + lab + ": " + standing(lab).change());
         }
 
         /** The key and the name, for messages. */
@@ -97,11 +119,6 @@ public record GradeTable(
         return rows.isEmpty() ? labs() : List.copyOf(rows.get(0).grades().keySet());
     }
 
-    /** The names of the bug hunts, such as {@code lab1-hunt}. */
-    public List<String> hunts() {
-        return columns().stream().filter(Semester::isHunt).toList();
-    }
-
     /**
      * Returns {@code name}.
      *
@@ -120,31 +137,21 @@ public record GradeTable(
         return rows.stream().map(Row::name).collect(Collectors.toSet());
     }
 
-    /** This table with more notes. */
-    public GradeTable withNotes(List<String> more) {
-        return new GradeTable(
-                semester,
-                rows,
-                steps,
-                Stream.concat(notes.stream(), more.stream()).toList(),
-                details);
+    /** This table with more notes and details. */
+    public GradeTable with(List<String> moreNotes, List<Detail> moreDetails) {
+        List<String> all = Stream.concat(notes.stream(), moreNotes.stream()).toList();
+        return new GradeTable(semester, rows, steps, all, ImmutableList.copyOf(Iterables.concat(details, moreDetails)));
+    }
+
+    /** The rows whose standing in {@code lab} meets the {@code condition}. */
+    public List<Row> rowsWhere(String lab, Predicate<Standing> condition) {
+        return rows.stream().filter(row -> condition.test(row.standing(lab))).toList();
     }
 
     /** Whether a grade of {@code someLabs} is held. */
     public boolean holdsGradeIn(List<String> someLabs) {
-        return rows.stream()
-                .anyMatch(row -> someLabs.stream()
-                        .anyMatch(lab -> row.standings().get(lab).isHeld()));
-    }
-
-    /** This table with more notes and details. */
-    GradeTable with(Notes more) {
-        return new GradeTable(
-                semester,
-                rows,
-                steps,
-                Stream.concat(notes.stream(), more.decisions().stream()).toList(),
-                Stream.concat(details.stream(), more.details().stream()).toList());
+        return someLabs.stream()
+                .anyMatch(lab -> !rowsWhere(lab, Standing::isHeld).isEmpty());
     }
 
     /** What counts in {@code lab}, by the name of the submission. */
@@ -154,7 +161,7 @@ public record GradeTable(
 
     /** The same as it would be if no grade were held. */
     public SortedMap<String, Choice> computedChoices(String lab) {
-        return bySubmission(row -> row.standings().get(lab).choice());
+        return bySubmission(row -> row.standing(lab).choice());
     }
 
     private SortedMap<String, Choice> bySubmission(Function<Row, Choice> choiceOf) {
@@ -170,10 +177,7 @@ public record GradeTable(
     public List<String> changes(Predicate<Standing> selected) {
         List<String> lines = new ArrayList<>();
         for (String lab : labs()) {
-            rows.stream()
-                    .filter(row -> row.standings().get(lab).differs()
-                            && selected.test(row.standings().get(lab)))
-                    .forEach(row -> lines.add(row.changeIn(lab)));
+            rowsWhere(lab, selected.and(Standing::differs)).forEach(row -> lines.add(row.changeIn(lab)));
         }
         return lines;
     }
@@ -190,12 +194,17 @@ public record GradeTable(
         return Names.suggestion(
                 who,
                 rows.stream()
-                        .flatMap(row ->
-                                Stream.concat(Stream.of(row.name()), row.student().map(Student::name).stream())));
+                        .flatMap(row -> Stream.of(
+                                row.name(), row.student().map(Student::name).orElse(row.name()))));
     }
 
-    /** The points that can be earned in {@code lab}. */
-    public long max(String lab) {
-        return rows.stream().mapToLong(row -> row.grades().get(lab).max()).max().orElse(0);
+    /** Says that nobody is called {@code who}. */
+    public String noSuch(String who) {
+        return "there is no student or submission " + who + suggestion(who);
+    }
+
+    /** The highest {@code value} of the grades in {@code lab}. */
+    public long highest(String lab, ToLongFunction<LabGrade> value) {
+        return rows.stream().map(row -> row.grade(lab)).mapToLong(value).max().orElse(0);
     }
 }

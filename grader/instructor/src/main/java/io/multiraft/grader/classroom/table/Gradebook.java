@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
-import io.multiraft.grader.sim.UntrustedText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,9 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The CSV file that a learning platform imports. It has the columns by which the platform finds a student, and the
@@ -34,8 +34,7 @@ public final class Gradebook {
 
     private final GradeTable table;
     private final GradebookRequest request;
-    private final Consumer<String> notes;
-    private final Consumer<String> out;
+    private final Notes notes = new Notes();
     private final List<String> labs;
     private final Roster roster;
     private final Optional<MoodleWorksheet> worksheet;
@@ -46,15 +45,11 @@ public final class Gradebook {
     /**
      * Prepares the gradebook.
      *
-     * @param out receives what was chosen, what was left out, and what is replaced
-     * @param notes receives what the instructor has to decide
      * @throws IllegalArgumentException if there is no roster, or if the request is not clear
      */
-    public Gradebook(GradeTable table, GradebookRequest request, Consumer<String> out, Consumer<String> notes) {
-        this.out = line -> out.accept(UntrustedText.printable(line));
+    public Gradebook(GradeTable table, GradebookRequest request) {
         this.table = table;
         this.request = request;
-        this.notes = note -> notes.accept(UntrustedText.printable(note));
         labs = new ArrayList<>(request.labs(table));
         roster = request.roster(table.semester(), labs);
         worksheet = roster.worksheet();
@@ -64,17 +59,16 @@ public final class Gradebook {
         }
         isCanvas = roster.hasFormOfCanvas();
         rows = Maps.uniqueIndex(table.rows(), Row::name);
-        for (String hunt : table.hunts()) {
+        for (String hunt : Iterables.filter(table.columns(), Semester::isHunt)) {
             if (request.lab() == null && !labs.contains(hunt)) {
-                this.out.accept("this gradebook holds one assignment; for the marks, write another with --lab " + hunt);
+                notes.toExplain("this gradebook holds one assignment; for the marks, write another with --lab " + hunt);
             }
             // Canvas needs complete rows, and a meeting that is still to come must not hold back the other grades
             if (isCanvas
                     && labs.size() > 1
-                    && rows.values().stream()
-                            .anyMatch(row -> row.grades().get(hunt).isOpen())) {
+                    && table.rows().stream().anyMatch(row -> row.grade(hunt).isOpen())) {
                 labs.remove(hunt);
-                this.out.accept("the gradebook leaves out " + hunt
+                notes.toExplain("the gradebook leaves out " + hunt
                         + ", because some marks are missing; for the others, write a gradebook with --lab " + hunt);
             }
         }
@@ -83,6 +77,11 @@ public final class Gradebook {
     /** The assignments and hunts whose grades it has. */
     public List<String> labs() {
         return labs;
+    }
+
+    /** What to say about the {@link #csv}. The details tell what was chosen, what was left out, and what is replaced. */
+    public Notes notes() {
+        return notes;
     }
 
     /** Records the cells of the {@link #csv} as ours. */
@@ -96,15 +95,13 @@ public final class Gradebook {
         List<List<String>> lines = new ArrayList<>();
         lines.add(columns.stream().map(Column::title).toList());
         if (isCanvas) {
-            lines.add(Stream.concat(
-                            Stream.of("    Points Possible"),
-                            columns.stream().skip(1).map(Column::pointsPossible))
-                    .toList());
+            lines.add(new ArrayList<>(Lists.transform(columns, Column::pointsPossible)));
+            lines.getLast().set(0, "    Points Possible");
         }
-        students()
-                .forEach(student -> lines.add(columns.stream()
-                        .map(column -> column.cell().apply(student))
-                        .toList()));
+        for (Student student : students()) {
+            lines.add(
+                    columns.stream().map(column -> column.cell().apply(student)).toList());
+        }
         if (request.export() != null && worksheet.isEmpty()) {
             table.columns().stream().filter(other -> !labs.contains(other)).forEach(this::checkOtherColumn);
         }
@@ -115,7 +112,7 @@ public final class Gradebook {
     private void checkOtherColumn(String lab) {
         GradebookRequest.usualColumn(table.semester(), lab, roster)
                 .filter(target -> !target.isAnonymousIn(roster))
-                .map(target -> new GradebookColumn(table, lab, target, roster, true, out, notes))
+                .map(target -> new GradebookColumn(table, lab, target, roster, true, notes))
                 .ifPresent(column -> roster.students().stream()
                         .filter(student -> rows.containsKey(student.key()))
                         .forEach(student -> column.check(student, rows.get(student.key()))));
@@ -134,9 +131,7 @@ public final class Gradebook {
         SortedMap<Integer, Column> byPlace = new TreeMap<>();
         IntStream.range(0, header.size())
                 .filter(i -> isOwnList || kept.contains(i))
-                .forEach(i -> byPlace.put(
-                        i,
-                        new Column(header.get(i), "", student -> student.cells().get(i))));
+                .forEach(i -> byPlace.put(i, copied(i)));
         for (String lab : labs) {
             GradeColumn target = request.columnOf(table.semester(), lab, roster, notes);
             byPlace.put(
@@ -153,38 +148,33 @@ public final class Gradebook {
         return columns;
     }
 
+    private Column copied(int index) {
+        return new Column(
+                roster.header().get(index), "", student -> student.cells().get(index));
+    }
+
     private List<Student> students() {
         List<Student> students = new ArrayList<>(roster.students());
+        Set<String> listed = roster.byKey().keySet();
+        table.roster().ifPresent(today -> students.addAll(today.without(listed).students()));
+        Predicate<String> hasLeft = key -> !rows.containsKey(key)
+                || (request.export() == null && rows.get(key).student().isEmpty());
+        Predicate<Student> isUnlisted = student -> !listed.contains(student.key())
+                || (worksheet.isPresent()
+                        && MoodleWorksheet.participant(student).isEmpty());
+        Predicate<Student> isOpen = student ->
+                isCanvas && labs.stream().map(rows.get(student.key())::grade).anyMatch(LabGrade::isOpen);
+        leaveOut(students, student -> hasLeft.test(student.key()), "they are not in today's roster", notes::toExplain);
         leaveOut(
                 students,
-                student -> !rows.containsKey(student.key())
-                        || (request.export() == null
-                                && rows.get(student.key()).student().isEmpty()),
-                "they are not in today's roster",
-                out);
-        Set<String> listed = students.stream()
-                .filter(student -> worksheet.isEmpty()
-                        || !MoodleWorksheet.participant(student).isEmpty())
-                .map(Student::key)
-                .collect(Collectors.toSet());
-        table.roster()
-                .ifPresent(today ->
-                        students.addAll(today.without(roster.byKey().keySet()).students()));
-        leaveOut(
-                students,
-                student -> !listed.contains(student.key()),
+                isUnlisted,
                 "the platform's list does not have them; name a newer one with --roster",
-                notes);
+                notes::toDecide);
         leaveOut(
                 students,
-                student -> isCanvas
-                        && labs.stream()
-                                .anyMatch(lab -> rows.get(student.key())
-                                        .grades()
-                                        .get(lab)
-                                        .isOpen()),
+                isOpen,
                 "their grades are open, and an empty cell would delete a grade in Canvas",
-                out);
+                notes::toExplain);
         return students;
     }
 
@@ -198,7 +188,7 @@ public final class Gradebook {
     }
 
     private Column filled(String lab, GradeColumn target) {
-        GradebookColumn column = new GradebookColumn(table, lab, target, roster, request.export() != null, out, notes);
+        GradebookColumn column = new GradebookColumn(table, lab, target, roster, request.export() != null, notes);
         boolean isForPlatform = isCanvas || target.exists() || roster.header().contains(END_OF_BRIGHTSPACE);
         if (isForPlatform && column.wasWritten() && request.export() == null) {
             throw new IllegalArgumentException("a gradebook for " + lab

@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import com.google.common.hash.Hashing;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.report.ShellWords;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * The cells of one assignment in a gradebook. A cell on the platform is ours if it is empty, the computed grade, or what we
@@ -25,8 +22,7 @@ final class GradebookColumn {
     private final String lab;
     private final GradeColumn target;
     private final Roster roster;
-    private final Consumer<String> out;
-    private final Consumer<String> notes;
+    private final Notes notes;
     private final Map<String, String> existing = new HashMap<>();
     private final String export;
     private final long ownMax;
@@ -41,19 +37,11 @@ final class GradebookColumn {
      *
      * @param isExport whether the instructor has named this roster for the gradebook, so that it is the newest one
      */
-    GradebookColumn(
-            GradeTable table,
-            String lab,
-            GradeColumn target,
-            Roster roster,
-            boolean isExport,
-            Consumer<String> out,
-            Consumer<String> notes) {
+    GradebookColumn(GradeTable table, String lab, GradeColumn target, Roster roster, boolean isExport, Notes notes) {
         this.table = table;
         this.lab = lab;
         this.target = target;
         this.roster = roster;
-        this.out = out;
         this.notes = notes;
         // an assignment without a roster of its own has that of the last one, whose column "Grade" is not its own
         if (isExport
@@ -64,13 +52,8 @@ final class GradebookColumn {
         table.roster()
                 .filter(today -> !isExport && !target.isAnonymousIn(today))
                 .ifPresent(today -> existing.putAll(target.gradesIn(today)));
-        export = Hashing.crc32()
-                .hashString(Json.toSingleLine(roster.rows()), StandardCharsets.UTF_8)
-                .toString();
-        ownMax = table.rows().stream()
-                .mapToLong(row -> row.grades().get(lab).outOf())
-                .max()
-                .orElse(0);
+        export = GradeRecord.checksum(Json.toSingleLine(roster.rows()));
+        ownMax = table.highest(lab, LabGrade::outOf);
         maxInMoodle = roster.worksheet()
                 .map(worksheet -> GradeColumn.writtenMax(worksheet.grade(), roster))
                 .orElse("");
@@ -92,7 +75,7 @@ final class GradebookColumn {
         if (!target.title().equals(lab)
                 || max != ownMax
                 || roster.header().stream().anyMatch(roster::hasGradesIn)) {
-            out.accept("the gradebook has " + lab + " in the " + (target.exists() ? "" : "new ") + "column "
+            notes.toExplain("the gradebook has " + lab + " in the " + (target.exists() ? "" : "new ") + "column "
                     + target.title() + (max == ownMax ? ", out of " : ", scaled from " + ownMax + " to ")
                     + Numbers.exact(max) + " points");
         }
@@ -107,35 +90,33 @@ final class GradebookColumn {
         if (target.exists()) {
             return "";
         }
-        return table.max(lab) == 0 && target.max() == 0 ? "0" : Numbers.exact(written.max());
+        return table.highest(lab, LabGrade::max) == 0 && target.max() == 0 ? "0" : Numbers.exact(written.max());
     }
 
     private double limitOfMoodle() {
-        return GradeColumn.numberIn(maxInMoodle).stream()
-                .filter(max -> max > 0)
-                .findFirst()
-                .orElse(written.max());
+        double max = GradeColumn.numberIn(maxInMoodle).orElse(0);
+        return max > 0 ? max : written.max();
     }
 
     /** The cell to write. An empty one could delete a grade on the platform. {@code isNamed} allows it to replace a foreign grade. */
     String cell(Student student, Row row, boolean isNamed) {
         String old = existing.getOrDefault(student.key(), "");
-        if (old.equalsIgnoreCase(LabGrade.EXCUSED) && row.grades().get(lab).state() != LabGrade.State.EXCUSED) {
-            notes.accept(student + " stays excused from " + lab
+        if (old.equalsIgnoreCase(LabGrade.EXCUSED) && !row.grade(lab).isExcused()) {
+            notes.toDecide(student + " stays excused from " + lab
                     + " on the platform; for the total in this table, add the student to [excused." + lab + "]");
             return LabGrade.EXCUSED;
         }
-        String computed = computed(student, row.grades().get(lab));
+        String computed = computed(student, row.grade(lab));
         if (computed.isEmpty()) {
             if (!old.isEmpty()) {
-                out.accept(student + " has no grade for " + lab + " here, so the gradebook keeps " + old);
+                notes.toExplain(student + " has no grade for " + lab + " here, so the gradebook keeps " + old);
             }
             return old;
         } else if (!isNamed && isForeign(student, computed)) {
             report(student, row, computed);
             return old;
         } else if (!old.isEmpty() && !areEqual(old, computed)) {
-            out.accept("the gradebook changes " + lab + " of " + student + " from " + old + " to " + computed);
+            notes.toExplain("the gradebook changes " + lab + " of " + student + " from " + old + " to " + computed);
         }
         written.cells().put(student.key(), new WrittenColumn.Cell(computed, export));
         return computed;
@@ -143,8 +124,8 @@ final class GradebookColumn {
 
     /** Reports a foreign grade in a column that this gradebook does not have. */
     void check(Student student, Row row) {
-        LabGrade grade = row.grades().get(lab);
-        if (grade.state() == LabGrade.State.FINAL && isForeign(student, computed(student, grade))) {
+        LabGrade grade = row.grade(lab);
+        if (grade.isFinal() && isForeign(student, computed(student, grade))) {
             report(student, row, computed(student, grade));
         }
     }
@@ -168,24 +149,24 @@ final class GradebookColumn {
                 + ", instead of " + computed;
         OptionalDouble number = GradeColumn.numberIn(old);
         if (mayBeDeductionOfCanvas(student, row, computed)) {
-            out.accept(fact + "; the upload is late, so this may be Canvas's own deduction");
+            notes.toExplain(fact + "; the upload is late, so this may be Canvas's own deduction");
             return;
         }
         String adoption = "";
         if (number.isPresent() && written.max() > 0) {
             double fraction = number.getAsDouble() / written.max();
-            long outOf = row.grades().get(lab).outOf();
+            long outOf = row.grade(lab).outOf();
             adoption = "; to count " + old + " in the table as " + Numbers.exact(fraction * outOf) + " of " + outOf
                     + " points, enter a correction with percent = " + Numbers.exact(100 * fraction);
         }
-        notes.accept(fact + "; to replace it, add --lab " + lab + " --accept-changes="
+        notes.toDecide(fact + "; to replace it, add --lab " + lab + " --accept-changes="
                 + ShellWords.quoted(student.key()) + adoption);
     }
 
     /** Canvas applies its late policy to an imported grade, and exports the reduced one. That is expected unless we have deducted, too. */
     private boolean mayBeDeductionOfCanvas(Student student, Row row, String computed) {
         WrittenColumn.Cell last = written.cells().get(student.key());
-        LabGrade grade = row.grades().get(lab);
+        LabGrade grade = row.grade(lab);
         double reduced = GradeColumn.numberIn(existing.get(student.key())).orElse(0);
         return last != null
                 && last.text().equals(computed)
@@ -199,14 +180,14 @@ final class GradebookColumn {
     private String computed(Student student, LabGrade grade) {
         double scaled = grade.fractionOfMax() * written.max();
         String text = written.max() == grade.outOf() ? grade.text() : Numbers.exact(scaled);
-        if (grade.state() == LabGrade.State.EXCUSED && !roster.hasFormOfCanvas()) {
-            out.accept(student + " is excused from " + lab + ", which a gradebook can say only for Canvas");
+        if (grade.isExcused() && !roster.hasFormOfCanvas()) {
+            notes.toExplain(student + " is excused from " + lab + ", which a gradebook can say only for Canvas");
             return "";
-        } else if (grade.state() != LabGrade.State.FINAL) {
+        } else if (!grade.isFinal()) {
             return grade.text();
         } else if (!maxInMoodle.isEmpty() && scaled > limitOfMoodle()) {
             text = Numbers.exact(limitOfMoodle());
-            out.accept(student + " gets " + text + " instead of " + Numbers.exact(scaled)
+            notes.toExplain(student + " gets " + text + " instead of " + Numbers.exact(scaled)
                     + " points, because Moodle skips a grade above the maximum");
         }
         return maxInMoodle.matches(".*,\\d+") ? text.replace('.', ',') : text;

@@ -9,7 +9,6 @@ import io.multiraft.grader.sim.UntrustedText;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -33,7 +32,7 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
                 .or(semester::roster)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "a gradebook needs a roster; grade the download of this assignment again with --roster FILE"));
-        List<String> all = List.copyOf(semester.labs().keySet());
+        List<String> all = table.labs();
         if (lab != null) {
             return List.of(table.column(lab));
         } else if (!isExplicit() && newest.worksheet().isEmpty()) {
@@ -97,7 +96,7 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
     }
 
     /** The column of the lab {@code each}. No column of the platform is overwritten on a guess. */
-    GradeColumn columnOf(Semester semester, String each, Roster roster, Consumer<String> notes) {
+    GradeColumn columnOf(Semester semester, String each, Roster roster, Notes notes) {
         Optional<GradeColumn> existing = existing(semester, each, roster);
         List<String> graded = roster.worksheet()
                 .map(worksheet -> List.of(roster.header().get(worksheet.grade())))
@@ -113,12 +112,12 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
             throw new IllegalArgumentException("it is not clear which column is that of " + each + choices
                     + "; for a new one, give both --column and --out-of");
         } else if (!graded.isEmpty() && column == null) {
-            notes.accept("no column is certainly that of " + each + "; to fill one, add --lab " + each
+            notes.toDecide("no column is certainly that of " + each + "; to fill one, add --lab " + each
                     + choices.replace("; name", " and name"));
         }
         if (column == null && graded.isEmpty()) {
             for (String score : GradeColumn.scoreTitles(roster)) {
-                notes.accept(each + " is in a new column, and the roster's column " + score
+                notes.toDecide(each + " is in a new column, and the roster's column " + score
                         + " is not filled; if the platform reads that one, add --lab " + each + " --column \"" + score
                         + "\"");
             }
@@ -131,16 +130,15 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
     }
 
     private GradeColumn checked(GradeColumn found, Roster roster, List<String> graded) {
-        if (column != null
-                && (roster.identifyingColumns().contains(roster.header().indexOf(found.title()))
-                        || (!graded.isEmpty() && !graded.contains(found.title())))) {
+        int index = roster.header().indexOf(found.title());
+        boolean lacksMaximum =
+                GradeColumn.numberIn(GradeColumn.writtenMax(index, roster)).isEmpty();
+        boolean isOfAssignment =
+                !roster.identifyingColumns().contains(index) && (graded.isEmpty() || graded.contains(found.title()));
+        if (column != null && !isOfAssignment) {
             throw new IllegalArgumentException(
                     "--column: " + found.title() + " is not the column of an assignment; choose another one");
-        } else if (outOf == null
-                && found.max() == 0
-                && graded.contains(found.title())
-                && GradeColumn.numberIn(GradeColumn.writtenMax(roster.header().indexOf(found.title()), roster))
-                        .isEmpty()) {
+        } else if (outOf == null && found.max() == 0 && graded.contains(found.title()) && lacksMaximum) {
             throw new IllegalArgumentException("the roster has no maximum for the column " + found.title()
                     + "; if the assignment uses points, add --out-of POINTS");
         }

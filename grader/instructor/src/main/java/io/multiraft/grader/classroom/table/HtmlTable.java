@@ -3,15 +3,15 @@ package io.multiraft.grader.classroom.table;
 
 import com.google.common.html.HtmlEscapers;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.grading.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Shows a {@link GradeTable} as an HTML page that needs no other files. */
 public final class HtmlTable {
@@ -60,11 +60,10 @@ public final class HtmlTable {
                 .append("<th>violated properties, with the number of submissions\n");
         for (StepStatistics step : table.steps()) {
             int failed = step.graded() - step.complete() - step.notStarted();
-            html.append("<tr><td>")
-                    .append(escaped(step.step() + " "
-                            + (PuzzleGrading.namesOnlyPuzzles(step.step())
-                                    ? "puzzles"
-                                    : LabStep.named(step.step()).title())));
+            String title = PuzzleGrading.namesOnlyPuzzles(step.step())
+                    ? "puzzles"
+                    : LabStep.named(step.step()).title();
+            html.append("<tr><td>").append(escaped(step.step() + " " + title));
             String complete = step.complete() + " of " + step.graded();
             html.append("<td><div class=bar title=\"" + complete + "\">");
             html.append("<span class=passed style=\"flex:" + step.complete() + "\"></span>");
@@ -72,7 +71,7 @@ public final class HtmlTable {
             html.append("<span style=\"flex:" + step.notStarted() + "\"></span></div>");
             html.append(complete + "<td class=number>" + step.notStarted() + "<td>");
             step.violations()
-                    .forEach((property, submissions) -> html.append("<div title=\"" + escaped(property.meaning())
+                    .forEachEntry((property, submissions) -> html.append("<div title=\"" + escaped(property.meaning())
                             + "\">" + property + ": " + submissions + "</div>"));
             html.append('\n');
         }
@@ -88,13 +87,15 @@ public final class HtmlTable {
         }
         html.append("<th>remarks\n");
         for (GradeTable.Row row : table.rows()) {
-            html.append("<tr><td>")
-                    .append(escaped(row.student().map(Student::toString).orElse(row.name())));
+            html.append("<tr><td>").append(escaped(row.who()));
             html.append("<td class=number><b>" + row.totalText() + "</b>");
             for (String lab : table.columns()) {
-                LabGrade grade = row.grades().get(lab);
+                LabGrade grade = row.grade(lab);
                 html.append("<td class=number>").append(grade.text());
-                Map<String, GradeReport.Step> results = stepResults(grade.result());
+                Map<String, GradeReport.Step> results = new HashMap<>();
+                Stream.ofNullable(grade.result())
+                        .flatMap(SubmissionResult::steps)
+                        .forEach(step -> results.put(step.step(), step));
                 stepsOf(lab).forEach(step -> addStepCell(results.get(step)));
             }
             html.append("<td>").append(escaped(TextTable.remarks(row))).append('\n');
@@ -122,14 +123,6 @@ public final class HtmlTable {
                 .filter(step -> step.lab().equals(lab))
                 .map(StepStatistics::step)
                 .toList();
-    }
-
-    private static Map<String, GradeReport.Step> stepResults(SubmissionResult result) {
-        Map<String, GradeReport.Step> byName = new TreeMap<>();
-        if (result != null && result.report() != null) {
-            result.report().labs().forEach(lab -> lab.steps().forEach(step -> byName.put(step.step(), step)));
-        }
-        return byName;
     }
 
     private static String escaped(String text) {

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.FallbackNotes;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.roster.MarkSheets.Marks;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.LateRule;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.hunt.Rubric;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.submission.UploadDetails;
@@ -15,6 +17,8 @@ import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -65,6 +69,14 @@ public record LabGrade(
         return state == State.OPEN;
     }
 
+    public boolean isFinal() {
+        return state == State.FINAL;
+    }
+
+    public boolean isExcused() {
+        return state == State.EXCUSED;
+    }
+
     /** Whether a correction has set the grade, so that no result can change it. */
     public boolean isSet() {
         return state == State.FINAL && hasPercentage();
@@ -100,76 +112,58 @@ public record LabGrade(
 
     /** The points that the grader has given in a verdict. */
     public static LabGrade of(SubmissionResult result) {
-        List<Text> remarks = new ArrayList<>();
+        long bonus = result.steps().mapToLong(GradeReport.Step::bonus).sum();
+        List<Remark> notes = new ArrayList<>();
         if (result.status() != Status.GRADED) {
-            remarks.add(
-                    result.status() == Status.UNREADABLE
-                            ? Text.of(
-                                    "feedback.status-with-reason",
-                                    result.status().description(),
-                                    result.translatableReason())
-                            : result.status().description());
+            notes.add(Remark.of(result.describeStatus()));
         }
-        int placeOfRegrade = remarks.size();
-        UploadDetails arrival = result.arrival();
+        if (result.regradeReason() != null) {
+            notes.add(
+                    Remark.of(Text.of("feedback.graded-again", result.regradeReason()), Text.of("feedback.regraded")));
+        }
+        remarksOn(result).forEach(remark -> notes.add(Remark.of(remark)));
+        return new LabGrade(result, result.score(), new PossiblePoints(result.max(), bonus), State.FINAL, notes);
+    }
 
+    private static List<Text> remarksOn(SubmissionResult result) {
+        List<Text> remarks = new ArrayList<>();
+        UploadDetails arrival = result.arrival();
         if (arrival.team() != null) {
             remarks.add(Text.of("feedback.team", arrival.team()));
         }
         remarks.addAll(arrival.translatableRemarks());
-        if (result.report() != null) {
-            addRemarks(result.report(), remarks);
-        }
-        FallbackNotes.remarkOn(result).ifPresent(remarks::add);
-        for (LabStep step : stepsHeldBack(result).toList()) {
-            if (step.extendsLayer().isEmpty()) {
-                continue;
-            }
-            String earlier = step.extendsLayer().get().lab();
-            boolean isMissing = arrival.remarks()
-                    .contains(StudentCode.describeMissing(step, earlier).toString());
-            if (!isMissing) {
-                remarks.add(Text.of("feedback.earlier-lab-fails", step.name(), earlier.substring("lab".length())));
-            }
-        }
-        List<Remark> notes = new ArrayList<>(Lists.transform(remarks, Remark::of));
-        if (result.regradeReason() != null) {
-            notes.add(
-                    placeOfRegrade,
-                    Remark.of(Text.of("feedback.graded-again", result.regradeReason()), Text.of("feedback.regraded")));
-        }
-        long bonus = result.report() == null ? 0 : result.report().bonus();
-        return new LabGrade(result, result.score(), new PossiblePoints(result.max(), bonus), State.FINAL, notes);
-    }
-
-    private static void addRemarks(GradeReport report, List<Text> remarks) {
-        long bonus = report.allTests()
+        long bonus = result.tests()
                 .filter(test -> test.bonus() > 0)
                 .mapToLong(GradeReport.Test::earned)
                 .sum();
         if (bonus > 0) {
             remarks.add(Text.of("feedback.with-bonus", bonus));
         }
-        for (GradeReport.Step step : report.allSteps().toList()) {
-            if (step.tests().stream().anyMatch(LabGrade::doesNotCompile)) {
-                remarks.add(Text.of("feedback.part-does-not-compile", step.step()));
-            }
-        }
+        stepsWith(result, failure -> failure.kind().equals("run.lab-does-not-compile"))
+                .forEach(step -> remarks.add(Text.of("feedback.part-does-not-compile", step)));
+        FallbackNotes.remarkOn(result).ifPresent(remarks::add);
+        stepsWith(result, GradeReport.Failure::needsEarlierLab)
+                .flatMap(step -> LabStep.find(step).stream())
+                .forEach(step -> remarkOnEarlierLab(step, arrival).ifPresent(remarks::add));
+        return remarks;
     }
 
-    private static boolean doesNotCompile(GradeReport.Test test) {
-        return test.failure() != null && test.failure().kind().equals("run.lab-does-not-compile");
+    /** Says that {@code step} was not graded because the submission's own earlier lab fails, unless that lab is missing. */
+    private static Optional<Text> remarkOnEarlierLab(LabStep step, UploadDetails arrival) {
+        List<String> said = arrival.remarks();
+        return step.extendsLayer()
+                .map(Layer::lab)
+                .filter(lab ->
+                        !said.contains(StudentCode.describeMissing(step, lab).toString()))
+                .map(lab -> Text.of("feedback.earlier-lab-fails", step.name(), lab.substring("lab".length())));
     }
 
-    /** The steps that were not graded, because the submission's own code of an earlier lab fails. */
-    private static Stream<LabStep> stepsHeldBack(SubmissionResult result) {
-        return Stream.ofNullable(result.report())
-                .flatMap(report -> report.labs().stream())
-                .flatMap(lab -> lab.steps().stream())
+    /** The names of the steps in which a test has such a failure. */
+    private static Stream<String> stepsWith(SubmissionResult result, Predicate<GradeReport.Failure> condition) {
+        return result.steps()
                 .filter(step -> step.tests().stream()
-                        .anyMatch(
-                                test -> test.failure() != null && test.failure().needsEarlierLab()))
-                .flatMap(step -> LabStep.find(step.step()).stream());
+                        .anyMatch(test -> test.failure() != null && condition.test(test.failure())))
+                .map(GradeReport.Step::step);
     }
 
     /**
@@ -178,7 +172,7 @@ public record LabGrade(
      * @param freeDaysUsed the number of late days that are exempt from the daily penalty
      */
     LabGrade late(Lateness.Delay delay, LateRule rule, double freeDaysUsed) {
-        LabGrade grade = delay.remark().isEmpty() ? this : with(points, delay.remark());
+        LabGrade grade = delay.remark().isEmpty() ? this : with(delay.remark());
         if (delay.days() == 0) {
             return grade;
         }
@@ -200,25 +194,16 @@ public record LabGrade(
         Optional<Correction> setting =
                 entries.stream().filter(Correction::setsGrade).findFirst();
         if (setting.isPresent() && outOf() > 0) {
-            remarks.add(remarkOn(
-                    setting.get(),
-                    Text.of("feedback.grade-set", Numbers.exact(setting.get().percent()))));
-            return new LabGrade(
-                    result,
-                    outOf() * setting.get().percent() / 100,
-                    possible,
-                    State.FINAL,
-                    remarks,
-                    List.of(),
-                    entries);
+            double percent = setting.get().percent();
+            remarks.add(remarkOn(setting.get(), Text.of("feedback.grade-set", Numbers.exact(percent))));
+            return new LabGrade(result, outOf() * percent / 100, possible, State.FINAL, remarks, List.of(), entries);
         }
         double sum = points;
         for (Correction correction : entries) {
             if (!correction.setsGrade()) {
-                sum += correction.points();
-                remarks.add(remarkOn(
-                        correction,
-                        Text.verbatim((correction.points() < 0 ? "" : "+") + Numbers.text(correction.points()))));
+                double added = correction.points();
+                sum += added;
+                remarks.add(remarkOn(correction, Text.verbatim((added < 0 ? "" : "+") + Numbers.text(added))));
             }
         }
         LabGrade grade = new LabGrade(result, Math.max(0, sum), possible, state, remarks, List.of(), entries);
@@ -226,11 +211,9 @@ public record LabGrade(
     }
 
     private static Remark remarkOn(Correction correction, Text change) {
-        return Remark.of(
-                Text.of("feedback.with-reason", change, correction.why()),
-                correction.feedback().isEmpty()
-                        ? change
-                        : Text.of("feedback.with-reason", change, correction.feedback()));
+        Function<String, Text> withReason =
+                why -> why.isEmpty() ? change : Text.of("feedback.with-reason", change, why);
+        return Remark.of(withReason.apply(correction.why()), withReason.apply(correction.feedback()));
     }
 
     /** This grade without its points and its result, which could pass for a grade. */
@@ -248,7 +231,12 @@ public record LabGrade(
                 result, points, possible, state, plus(Remark.of(remark, Text.EMPTY)), computed.doubts, corrections);
     }
 
-    /** This grade with other points and one more remark. */
+    /** This grade with one more remark. */
+    LabGrade with(Text remark) {
+        return with(points, remark);
+    }
+
+    /** The same with other points. */
     LabGrade with(double newPoints, Text remark) {
         return new LabGrade(result, newPoints, possible, state, plus(Remark.of(remark)), doubts, corrections);
     }
@@ -261,6 +249,24 @@ public record LabGrade(
     static LabGrade excused(String why, PossiblePoints possible) {
         return withoutResult(
                 Remark.of(Text.of("feedback.excused", why), Text.of("feedback.is-excused")), possible, State.EXCUSED);
+    }
+
+    /** The grade in a hunt. A student whose {@code marks} are null is excused from it if excused from its {@code assignment}. */
+    static LabGrade ofHunt(Marks marks, LabGrade assignment) {
+        PossiblePoints possible = new PossiblePoints((long) Rubric.PARTS.size() * Rubric.POINTS_PER_PART, 0);
+        if (marks == null && assignment.isExcused()) {
+            return new LabGrade(null, 0, possible, State.EXCUSED, assignment.notes);
+        } else if (marks == null || !marks.areComplete()) {
+            Text reason = Text.of(marks == null ? "hunt.not-yet" : "hunt.incomplete");
+            return withoutResult(Remark.of(reason), possible, State.OPEN);
+        }
+        LabGrade grade = new LabGrade(null, 0, possible, State.FINAL, List.of());
+        for (String part : Rubric.PARTS) {
+            double mark = marks.points().get(part);
+            Text remark = Text.concat(Text.of("hunt.part." + part), " " + Numbers.exact(mark));
+            grade = grade.with(grade.points + mark, remark);
+        }
+        return marks.remark().isEmpty() ? grade : grade.with(Text.verbatim(marks.remark()));
     }
 
     /** This grade in an assignment with this bonus. Without a report, a grade cannot know it by itself. */
@@ -278,7 +284,7 @@ public record LabGrade(
 
     /** Whether nothing is required, so that all points are a bonus. */
     public boolean isOnlyBonus() {
-        return possible.kind() == PossiblePoints.Kind.ONLY_BONUS;
+        return possible.hasOnlyBonus();
     }
 
     /** The points that make 100%. */
@@ -291,8 +297,8 @@ public record LabGrade(
         return isOpen() ? Optional.empty() : Optional.of(Numbers.exact(100 * fractionOfMax()));
     }
 
-    /** The points divided by {@link #outOf}. The fraction can be above 1. */
+    /** The points divided by {@link #outOf}. The fraction can be above 1, and is 0 while no result tells the maximum. */
     double fractionOfMax() {
-        return possible.kind() == PossiblePoints.Kind.UNKNOWN ? 0 : points / outOf();
+        return outOf() == 0 ? 0 : points / outOf();
     }
 }

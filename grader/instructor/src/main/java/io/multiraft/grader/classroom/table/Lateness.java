@@ -10,7 +10,6 @@ import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.download.Label;
-import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.roster.MoodleStatus;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.files.Json;
@@ -40,8 +39,8 @@ final class Lateness {
      * @param doubt present if the days are unknown, and cost points
      */
     record Delay(double days, Text remark, Optional<Doubt> doubt) {
-        static Delay of(double days) {
-            return new Delay(days, Text.EMPTY, Optional.empty());
+        static Delay of(double days, Text remark) {
+            return new Delay(days, remark, Optional.empty());
         }
 
         Text text() {
@@ -66,7 +65,7 @@ final class Lateness {
         entries = members.byRow("days-late", lab.name(), rules.daysLate());
         section = "[days-late." + lab.name() + "]";
         List<Attempt> attempts = lab.facts().attempts();
-        hasAnyTime = attempts.stream().anyMatch(attempt -> attempt.arrival().time() != null || isFromCanvas(attempt));
+        hasAnyTime = attempts.stream().anyMatch(attempt -> attempt.time() != null || isFromCanvas(attempt));
         firstImportMillis = attempts.stream()
                 .mapToLong(attempt -> attempt.origin().importedMillis())
                 .min()
@@ -75,7 +74,7 @@ final class Lateness {
 
     /** Canvas gives no time, but marks each upload that is late. */
     private static boolean isFromCanvas(Attempt attempt) {
-        return attempt.origin().label().platform() == Label.Platform.CANVAS;
+        return attempt.label().platform() == Label.Platform.CANVAS;
     }
 
     /** Whether the attempt was stored by a release whose grades needed less evidence. */
@@ -129,10 +128,7 @@ final class Lateness {
             return new Delay(days, Text.EMPTY, doubt(Text.of("feedback.extension-unclear"), advice));
         }
         boolean isExtended = deadlines.ofClass().map(deadline.get()::isAfter).orElse(deadlines.hasEntry(key));
-        return new Delay(
-                days,
-                isExtended ? Text.of("feedback.extension", Deadlines.text(deadline.get())) : Text.EMPTY,
-                Optional.empty());
+        return Delay.of(days, isExtended ? Text.of("feedback.extension", Deadlines.text(deadline.get())) : Text.EMPTY);
     }
 
     /** The delay of an attempt without a time or without a deadline. */
@@ -149,7 +145,7 @@ final class Lateness {
         boolean wasReturnedAsPunctual = isOld(choice)
                 && !(deadlines.ofClass().isPresent() && lab.facts().checksUploads());
         if (isFromCanvas(choice.upload()) || ((isUnlisted || wasReturnedAsPunctual) && !entries.containsKey(key))) {
-            return Delay.of(0);
+            return Delay.of(0, Text.EMPTY);
         } else if (arrival.time() != null) {
             return withoutDeadline();
         }
@@ -182,7 +178,7 @@ final class Lateness {
     /** The entry names the upload from the start, so that it stays valid when the student hands in again. */
     private String adviceToEnter(String key, Choice choice) {
         String who = lab.roster().map(roster -> roster.teamsByKey().get(key)).orElse(key);
-        return "for " + choice.upload().arrival().file() + ", enter the days after the class's deadline in " + section
+        return "for " + choice.upload().file() + ", enter the days after the class's deadline in " + section
                 + " of "
                 + ResultFolder.RULES + ", as " + (who.matches("[\\w-]+") ? who : Json.toSingleLine(who)) + "."
                 + namesOf(choice).get(0) + " = DAYS"
@@ -191,14 +187,12 @@ final class Lateness {
 
     /** What an entry can call an upload: Canvas's number, the commit, the hash of the code, or the file. */
     private static List<String> namesOf(Choice choice) {
-        Origin origin = choice.upload().origin();
-        return Stream.of(
-                        origin.label().sequence(),
-                        origin.commit() == null ? null : origin.commit().shortId(),
-                        choice.upload().code() == null
-                                ? null
-                                : Ascii.truncate(choice.upload().code(), NAME_LENGTH, ""),
-                        choice.upload().arrival().file())
+        Attempt upload = choice.upload();
+        String commit = upload.origin().commit() == null
+                ? null
+                : upload.origin().commit().shortId();
+        String code = upload.code() == null ? null : Ascii.truncate(upload.code(), NAME_LENGTH, "");
+        return Stream.of(upload.label().sequence(), commit, code, upload.file())
                 .filter(Objects::nonNull)
                 .map(Object::toString)
                 .toList();
@@ -219,7 +213,8 @@ final class Lateness {
                         Text.of("feedback.days-ambiguous"), "remove that entry, and " + adviceToEnter(key, choice));
             }
             if (isOld(choice) && name.equals(GradingRules.ANY_UPLOAD)) {
-                return Delay.of(days); // these days were entered after the extension, and have been returned so
+                return Delay.of(
+                        days, Text.EMPTY); // these days were entered after the extension, and have been returned so
             }
             return afterExtension(key, days);
         });
@@ -244,16 +239,12 @@ final class Lateness {
     }
 
     private Delay afterExtension(String key, double days) {
-        return deadlines
-                .daysOfExtension(key)
-                .map(extension -> new Delay(
-                        Math.max(0, days - extension),
-                        extension == 0
-                                ? Text.EMPTY
-                                : Text.of(
-                                        "feedback.days-with-extension", Numbers.exact(days), Numbers.exact(extension)),
-                        Optional.empty()))
-                .orElseGet(this::withoutDeadline);
+        Double extension = deadlines.daysOfExtension(key).orElse(null);
+        if (extension == null) {
+            return withoutDeadline();
+        }
+        Text remark = Text.of("feedback.days-with-extension", Numbers.exact(days), Numbers.exact(extension));
+        return Delay.of(Math.max(0, days - extension), extension == 0 ? Text.EMPTY : remark);
     }
 
     /** Explains the entries for a row that cannot be late. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
@@ -12,16 +14,13 @@ import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Uncertainty;
-import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -46,10 +45,8 @@ public final class OpenGrades {
         this.deadlines = deadlines;
         lab.facts().strays().forEach(stray -> unclaimedFiles.add(stray.name()));
         for (AssignedFile file : lab.facts().assignments()) {
-            if (file.who().equals(DownloadContents.NOBODY) && lab.roster().isPresent()) {
-                DownloadContents.ownersOf(
-                                file.file(), new StudentIndex(lab.roster().get()))
-                        .forEach(student -> leftOut.add(student.key()));
+            if (file.who().equals(DownloadContents.NOBODY)) {
+                lab.ownersOf(file.file()).forEach(student -> leftOut.add(student.key()));
             }
         }
         for (String key : members.keys()) {
@@ -57,7 +54,7 @@ public final class OpenGrades {
                     members.submission(key, lab.name()).map(lab::attemptsOf).orElse(List.of())) {
                 hasFilesOfGroups |= attempt.has(Uncertainty.TEAM);
                 if (members.isStranger(key) && attempt.origin().ownership() == Origin.Ownership.NAME) {
-                    unclaimedFiles.add(attempt.arrival().file());
+                    unclaimedFiles.add(attempt.file());
                 }
             }
         }
@@ -96,11 +93,6 @@ public final class OpenGrades {
         return doubts;
     }
 
-    /** Whether a student without an upload may be the owner of a file. */
-    boolean hasUnclaimedFiles() {
-        return lab.facts().checksUploads() && !unclaimedFiles.isEmpty();
-    }
-
     /** Why the points of a candidate are unknown; empty if its result tells them. */
     Optional<Doubt> aboutCode(Choice choice) {
         Attempt attempt = choice.attempt();
@@ -110,12 +102,9 @@ public final class OpenGrades {
             return Optional.of(aboutResult(choice));
         } else if (attempt.isUnreadable() && lab.facts().checksUploads()) {
             return Optional.of(new Doubt(
-                    Text.of(
-                            "feedback.status-with-reason",
-                            Status.UNREADABLE.description(),
-                            attempt.rejection().translatableReason()),
-                    "for " + attempt.arrival().file() + ", repair it in the download and grade that again, or "
-                            + LEAVE_OUT + OR_SET));
+                    attempt.rejection().describeStatus(),
+                    "for " + attempt.file() + ", repair it in the download and grade that again, or " + LEAVE_OUT
+                            + OR_SET));
         } else if (choice.isOrderGuessed() && lab.facts().checksUploads()) {
             return Optional.of(new Doubt(
                     Text.of("feedback.order-open"),
@@ -175,18 +164,17 @@ public final class OpenGrades {
 
     /** One note for each doubt in the assignment {@code name}, with the students whom it concerns. */
     public static List<String> notes(String name, List<Row> rows) {
-        Map<Doubt, List<String>> students = new LinkedHashMap<>();
+        SetMultimap<Doubt, String> students = LinkedHashMultimap.create();
         for (Row row : rows) {
-            LabGrade grade = row.grades().get(name);
-            grade.doubts().stream()
-                    .distinct()
-                    .filter(doubt -> !doubt.advice().isEmpty())
-                    .forEach(doubt -> students.computeIfAbsent(doubt, any -> new ArrayList<>())
-                            .add(row.who() + (grade.isOpen() ? "" : " (held at " + grade.text() + ")")));
+            LabGrade grade = row.grade(name);
+            String who = row.who() + (grade.isOpen() ? "" : " (held at " + grade.text() + ")");
+            grade.doubts().forEach(doubt -> students.put(doubt, who));
         }
-        List<String> notes = new ArrayList<>();
-        students.forEach((doubt, names) -> notes.add(UntrustedText.printable(
-                name + " is open for " + Notes.some(names) + " (" + doubt.reason() + "): " + doubt.advice())));
-        return notes;
+        return students.keySet().stream()
+                .filter(doubt -> !doubt.advice().isEmpty())
+                .map(doubt -> name + " is open for " + Notes.some(students.get(doubt)) + " (" + doubt.reason() + "): "
+                        + doubt.advice())
+                .map(UntrustedText::printable)
+                .toList();
     }
 }

@@ -2,8 +2,9 @@
 package io.multiraft.grader.classroom.table;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.FallbackNotes;
 import io.multiraft.grader.classroom.GradedAssignment;
@@ -18,11 +19,9 @@ import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.grading.GradedWork;
 import io.multiraft.grader.run.TestCatalogue;
-import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.submission.Scope;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,56 +37,44 @@ public final class OutdatedWork {
     private final GradeTable table;
     private final Notes notes = new Notes();
 
-    private OutdatedWork(Path home, ResultFolder results, GradeTable table) {
+    /** The students without marks, for each lab that has prepared meetings. */
+    private final ListMultimap<String, String> unmarked = LinkedListMultimap.create();
+
+    /** Examines {@code results}, which have the grades in {@code table}. {@code home} is the root of this repository. */
+    public OutdatedWork(Path home, ResultFolder results, GradeTable table) {
         this.home = home;
         this.results = results;
         this.table = table;
         course = Course.of(home);
         catalogue = Suppliers.memoize(() -> new TestCatalogue(home));
-    }
-
-    /** What is outdated in {@code results} and needs a decision. {@code home} is the root of this repository. */
-    public static List<String> notes(Path home, ResultFolder results, GradeTable table) {
-        return find(home, results, table).decisions();
-    }
-
-    /** {@code table} with these notes, and with the details that need no decision. */
-    public static GradeTable addedTo(GradeTable table, Path home, ResultFolder results) {
-        return table.with(find(home, results, table));
-    }
-
-    private static Notes find(Path home, ResultFolder results, GradeTable table) {
-        OutdatedWork work = new OutdatedWork(home, results, table);
         for (GradedAssignment lab : table.semester().labs().values()) {
-            work.checkResults(lab);
-            work.checkFallbacks(lab);
-            work.checkMeetings(lab);
+            checkResults(lab);
+            checkFallbacks(lab);
+            checkMeetings(lab);
         }
-        work.checkMarksWithoutResults();
-        return work.notes;
+        checkMarksWithoutResults();
+    }
+
+    /** What is outdated. */
+    public Notes notes() {
+        return notes;
     }
 
     /** Names the meetings without marks that another version of the grader has prepared. They change no table. */
-    public static List<String> uncheckedMeetings(ResultFolder results, GradeTable table) {
-        List<String> notes = new ArrayList<>();
-        for (GradedAssignment lab : table.semester().labs().values()) {
-            MeetingKeys keys = new MeetingKeys(lab);
-            if (!Files.exists(keys.folder())) {
-                continue;
-            }
-            Map<String, Marks> marks = lab.marks().ifReadable(table.names()).orElse(Map.of());
-            List<String> students = table.rows().stream()
-                    .map(Row::name)
-                    .filter(student -> !marks.containsKey(student)
-                            && !keys.unchecked(student).isEmpty())
+    public List<String> uncheckedMeetings() {
+        Notes unchecked = new Notes();
+        for (String lab : unmarked.keySet()) {
+            MeetingKeys keys = new MeetingKeys(table.semester().lab(lab));
+            List<String> students = unmarked.get(lab).stream()
+                    .filter(student -> !keys.unchecked(student).isEmpty())
                     .toList();
             if (!students.isEmpty()) {
-                notes.add(UntrustedText.printable(lab.name() + MarkSheets.SUFFIX
+                unchecked.toDecide(lab + MarkSheets.SUFFIX
                         + ": another version of the grader has prepared the meetings of " + Notes.some(students)
-                        + "; to check that they can still be ended, run " + results.command("hunt " + lab.name())));
+                        + "; to check that they can still be ended, run " + results.command("hunt " + lab));
             }
         }
-        return notes;
+        return unchecked.decisions();
     }
 
     private void checkResults(GradedAssignment lab) {
@@ -116,7 +103,7 @@ public final class OutdatedWork {
             changes.addAll(scoring.changesTo(Scoring.of(work)));
         }
         long max = table.rows().stream()
-                .mapToLong(row -> row.standings().get(lab.name()).computed().max())
+                .mapToLong(row -> row.standing(lab.name()).computed().max())
                 .max()
                 .orElse(0);
         if (max > 0 && max != work.maxPoints()) {
@@ -132,21 +119,19 @@ public final class OutdatedWork {
         Scope scope = Scope.of(home, lab.name());
         return lab.lacksLastLabOf(scope)
                 ? "the stored code lacks " + scope.lastLab() + ", so name the download of " + lab.name() + " in "
-                        + results.commandToGradeDownloadAgain(lab.name())
-                : "run " + results.commandToGradeAgain(lab.name());
+                        + results.command("grade " + lab.name() + " DOWNLOAD --change-settings")
+                : "run " + lab.commandToGradeAgain();
     }
 
     private void checkFallbacks(GradedAssignment lab) {
+        String fact = lab.name()
+                + ": after a failed test, the code was graded on the reference's lower layers, which may hide a bug";
         for (Row row : table.rows()) {
             Choice choice = row.choices().get(lab.name());
             if (choice != null
                     && choice.result().filter(FallbackNotes::mayHideViolation).isPresent()) {
-                notes.toExplain(
-                        row.name(),
-                        lab.name()
-                                + ": after a failed test, the code was graded on the reference's lower layers, which may hide a bug; to check this, run "
-                                + results.command(
-                                        "regrade " + choice.submission() + " --lab " + lab.name() + " --why REASON"));
+                String words = "regrade " + choice.submission() + " --lab " + lab.name() + " --why REASON";
+                notes.toExplain(row.name(), fact + "; to check this, run " + results.command(words));
             }
         }
     }
@@ -157,31 +142,27 @@ public final class OutdatedWork {
             return;
         }
         Map<String, Marks> marks = lab.marks().ifReadable(table.names()).orElse(Map.of());
-        ListMultimap<MeetingKeys.OutdatedBy, String> prepared = ArrayListMultimap.create();
-        ListMultimap<MeetingKeys.OutdatedBy, String> marked = ArrayListMultimap.create();
+        ListMultimap<String, String> prepared =
+                MultimapBuilder.treeKeys().arrayListValues().build();
+        String hunt = lab.name() + MarkSheets.SUFFIX;
+        String command = results.command("hunt " + lab.name());
         for (Row row : table.rows()) {
             String student = row.name();
             Choice choice = row.choices().get(lab.name());
             if (marks.containsKey(student)) {
                 keys.changeSinceMarks(student, marks.get(student).points(), choice)
-                        .ifPresent(change -> marked.put(change, student));
+                        .map(change ->
+                                hunt + ": the marks of " + student + " still count, but may be outdated, because "
+                                        + change + "; to repeat a meeting, empty its cells, and run " + command)
+                        .ifPresent(detail -> notes.toExplain(student, detail));
             } else {
+                unmarked.put(lab.name(), student);
                 keys.changeSincePreparation(student, choice).ifPresent(change -> prepared.put(change, student));
             }
         }
-        String hunt = lab.name() + MarkSheets.SUFFIX;
-        String command = results.command("hunt " + lab.name());
-        for (MeetingKeys.OutdatedBy change : MeetingKeys.OutdatedBy.values()) {
-            if (prepared.containsKey(change)) {
-                notes.toDecide(hunt + ": the prepared meetings of " + Notes.some(prepared.get(change))
-                        + " are outdated, because " + change.description() + "; run " + command);
-            }
-            for (String student : marked.get(change)) {
-                notes.toExplain(
-                        student,
-                        hunt + ": the marks of " + student + " still count, but may be outdated, because "
-                                + change.description() + "; to repeat a meeting, empty its cells, and run " + command);
-            }
+        for (String change : prepared.keySet()) {
+            notes.toDecide(hunt + ": the prepared meetings of " + Notes.some(prepared.get(change))
+                    + " are outdated, because " + change + "; run " + command);
         }
     }
 

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Scoring;
 import io.multiraft.grader.classroom.Semester;
-import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.text.Text;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Finds the steps and puzzles that are in the results of several assignments, for example because the course file has
@@ -24,35 +27,36 @@ final class RepeatedParts {
     private final Course course;
 
     /** The assignments in whose results each part is, the earliest first. */
-    private final Map<String, List<String>> labsByPart = new TreeMap<>();
+    private final SetMultimap<String, String> labsByPart =
+            MultimapBuilder.treeKeys().linkedHashSetValues().build();
 
-    RepeatedParts(Semester semester, Course course) {
+    /** Examines the results of {@code rows} in the assignments {@code counting}, which are those with a weight. */
+    RepeatedParts(Semester semester, Course course, List<String> counting, List<Row> rows) {
         this.semester = semester;
         this.course = course;
-    }
-
-    /** Adds a result that counts for the total. */
-    void add(String lab, SubmissionResult result) {
-        for (String part : partsOf(lab, result)) {
-            List<String> labs = labsByPart.computeIfAbsent(part, name -> new ArrayList<>());
-            if (!labs.contains(lab)) {
-                labs.add(lab);
-            }
+        for (String lab : counting) {
+            rows.stream().flatMap(row -> partsOf(row, lab)).forEach(part -> labsByPart.put(part, lab));
         }
     }
 
-    private Set<String> partsOf(String lab, SubmissionResult result) {
-        return semester.lab(lab).store().scoringOf(result).parts().keySet();
+    private Stream<String> partsOf(Row row, String lab) {
+        return row
+                .verdict(lab)
+                .map(semester.lab(lab).store()::scoringOf)
+                .orElse(Scoring.UNKNOWN)
+                .parts()
+                .keySet()
+                .stream();
     }
 
-    /** Why an added {@code result} must not count; empty if it may. */
-    Optional<Text> objectionTo(String lab, SubmissionResult result) {
-        for (String part : partsOf(lab, result)) {
-            if (!mayRepeat() && !ownerOf(part).equals(lab)) {
-                return Optional.of(Text.of("feedback.part-moved", part, ownerOf(part)));
-            }
-        }
-        return Optional.empty();
+    /** Why the result of {@code row} must not count; empty if it may. The {@link #notes} have the advice. */
+    Optional<Doubt> objectionTo(Row row, String lab) {
+        return partsOf(row, lab)
+                .filter(part -> !mayRepeat()
+                        && !row.grade(lab).isSet()
+                        && !ownerOf(part).equals(lab))
+                .findFirst()
+                .map(part -> new Doubt(Text.of("feedback.part-moved", part, ownerOf(part)), ""));
     }
 
     /** Without a course file, an instructor can collect a single step before its whole lab. */
@@ -61,27 +65,21 @@ final class RepeatedParts {
     }
 
     private String ownerOf(String part) {
-        List<String> labs = labsByPart.get(part);
+        Set<String> labs = labsByPart.get(part);
         String today = course.assignmentOf(part).map(Assignment::name).orElse("");
-        return labs.contains(today) ? today : labs.getLast();
+        return labs.contains(today) ? today : Iterables.getLast(labs);
     }
 
     /** One note for each two assignments that share parts. */
     List<String> notes() {
         record Overlap(String lab, String owner) {}
-        Map<Overlap, List<String>> overlaps = new LinkedHashMap<>();
-        labsByPart.forEach((part, labs) -> {
-            for (String lab : labs) {
-                if (!lab.equals(ownerOf(part))) {
-                    overlaps.computeIfAbsent(new Overlap(lab, ownerOf(part)), key -> new ArrayList<>())
-                            .add(part);
-                }
-            }
-        });
-        List<String> notes = new ArrayList<>();
-        overlaps.forEach((overlap, parts) -> notes.add("the results of both " + overlap.lab() + " and "
-                + overlap.owner() + " contain " + String.join(", ", parts) + advice(overlap.lab())));
-        return notes;
+        ListMultimap<Overlap, String> parts = LinkedListMultimap.create();
+        labsByPart.forEach((part, lab) -> parts.put(new Overlap(lab, ownerOf(part)), part));
+        return parts.keySet().stream()
+                .filter(overlap -> !overlap.lab().equals(overlap.owner()))
+                .map(overlap -> "the results of both " + overlap.lab() + " and " + overlap.owner() + " contain "
+                        + String.join(", ", parts.get(overlap)) + advice(overlap.lab()))
+                .toList();
     }
 
     private String advice(String lab) {
@@ -90,7 +88,7 @@ final class RepeatedParts {
         }
         return "; nothing may count twice, so those of " + lab + " are held back until you "
                 + (course.find(lab).isPresent()
-                        ? "run " + semester.lab(lab).store().resultFolder().commandToGradeAgain(lab)
+                        ? "run " + semester.lab(lab).commandToGradeAgain()
                         : "give it the weight 0 in " + ResultFolder.RULES);
     }
 }

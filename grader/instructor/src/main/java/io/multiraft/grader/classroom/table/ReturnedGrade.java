@@ -57,7 +57,7 @@ record ReturnedGrade(
         boolean guardsAddedPoints = hasAddedPoints && computed.hasAddedPoints();
         if (computed.isOpen() && computed.hasPercentage()) {
             return true; // the percentage applies to the returned maximum until the new one is known
-        } else if (isSet || computed.isSet() || computed.state() == LabGrade.State.EXCUSED) {
+        } else if (isSet || computed.isSet() || computed.isExcused()) {
             return false; // the instructor has decided this already
         } else if (state == LabGrade.State.EXCUSED) {
             return true;
@@ -81,7 +81,7 @@ record ReturnedGrade(
     }
 
     /** The hash of the code that was handed in; null if there was none. */
-    String code() {
+    private String code() {
         return attempt == null ? null : attempt.code();
     }
 

@@ -55,10 +55,9 @@ final class RulesFile {
                 "days-late",
                 "excused",
                 "corrections");
-        if (!root.get("time-zone").isMissing()) {
-            timeZone = Optional.of(
-                    zone(root.get("time-zone"), root.get("time-zone").string()));
-        }
+        timeZone = Optional.of(root.get("time-zone"))
+                .filter(value -> !value.isMissing())
+                .map(value -> zone(value, value.string()));
         Map<String, Double> weights = byLab(root.get("weights"), this::amount);
         if (!weights.isEmpty() && weights.values().stream().allMatch(weight -> weight == 0)) {
             throw root.get("weights").mistake("all weights are 0; at least one lab must count");
@@ -111,39 +110,38 @@ final class RulesFile {
         List<Correction> corrections = new ArrayList<>();
         for (TomlValue correction : all.items()) {
             keys(correction, "student", "submission", "assignment", "lab", "points", "percent", "why", "feedback");
-            String labKey = correction.get("assignment").isMissing() ? "lab" : "assignment";
-            if (!labKey.equals("lab") && !correction.get("lab").isMissing()) {
-                throw correction.mistake("this correction has both assignment and lab; keep one of them");
-            }
-            boolean hasStudent = !correction.get("student").isMissing();
-            if (hasStudent && !correction.get("submission").isMissing()) {
-                throw correction.mistake("this correction has both student and submission; keep one of them");
-            }
+            String labKey = eitherKey(correction, "assignment", "lab");
+            String studentKey = eitherKey(correction, "student", "submission");
             boolean hasPercent = !correction.get("percent").isMissing();
             if (hasPercent == !correction.get("points").isMissing()) {
                 throw correction.mistake(
                         "this correction needs either a line such as percent = 80, which sets the grade, or one such as points = 5, which adds to it");
             }
             corrections.add(new Correction(
-                    required(correction, hasStudent ? "student" : "submission", "\"ID\"")
-                            .string(),
-                    lab(
-                            correction.get(labKey),
-                            required(correction, labKey, "\"lab1\"").string()),
+                    required(correction, studentKey, "ID"),
+                    lab(correction.get(labKey), required(correction, labKey, "lab1")),
                     hasPercent ? 0 : number(correction.get("points")),
                     hasPercent ? amount(correction.get("percent")) : null,
-                    required(correction, "why", "\"the reason\"").string(),
+                    required(correction, "why", "the reason"),
                     correction.get("feedback").string().strip()));
         }
         return corrections;
     }
 
-    private TomlValue required(TomlValue correction, String key, String example) {
+    /** The one of two synonyms that the correction uses; the second if it has neither. */
+    private static String eitherKey(TomlValue correction, String first, String second) {
+        if (!correction.get(first).isMissing() && !correction.get(second).isMissing()) {
+            throw correction.mistake("this correction has both " + first + " and " + second + "; keep one of them");
+        }
+        return correction.get(first).isMissing() ? second : first;
+    }
+
+    private static String required(TomlValue correction, String key, String example) {
         if (correction.get(key).string().isBlank()) {
             throw correction.mistake(
-                    "this correction has no " + key + "; add a line such as: " + key + " = " + example);
+                    "this correction has no " + key + "; add a line such as: " + key + " = \"" + example + "\"");
         }
-        return correction.get(key);
+        return correction.get(key).string();
     }
 
     private String reason(TomlValue value) {
@@ -214,17 +212,16 @@ final class RulesFile {
 
     private String lab(TomlValue where, String name) {
         String lab = Semester.assignmentOf(name);
-        if (LabDescription.find(lab).isEmpty()
-                && !assignments.contains(lab)
-                && !LabStep.namesOf(LabStep.ALL).contains(lab)) {
-            if (!assignments.isEmpty()) {
-                throw where.mistake(Course.noSuchAssignment(lab, assignments));
-            }
-            List<LabDescription> labs = LabDescription.ALL;
-            throw where.mistake("there is no lab " + lab + "; the labs are "
-                    + labs.get(0).name() + " to " + labs.getLast().name());
+        if (LabDescription.find(lab).isPresent()
+                || assignments.contains(lab)
+                || LabStep.namesOf(LabStep.ALL).contains(lab)) {
+            return name;
+        } else if (!assignments.isEmpty()) {
+            throw where.mistake(Course.noSuchAssignment(lab, assignments));
         }
-        return name;
+        List<LabDescription> labs = LabDescription.ALL;
+        throw where.mistake("there is no lab " + lab + "; the labs are "
+                + labs.get(0).name() + " to " + labs.getLast().name());
     }
 
     private <T> Map<String, T> table(TomlValue table, Function<TomlValue, T> read) {
@@ -235,15 +232,12 @@ final class RulesFile {
     }
 
     private void keys(TomlValue table, String... allowed) {
-        table(table, value -> {
+        for (TomlValue value : table.entries()) {
             if (!List.of(allowed).contains(value.key())) {
+                String unknown = "there is no rule " + value.key() + Names.suggestion(value.key(), Stream.of(allowed));
                 throw value.mistake(
-                        value.key().equals("time-zone")
-                                ? "time-zone must stand before the first section"
-                                : "there is no rule " + value.key()
-                                        + Names.suggestion(value.key(), Stream.of(allowed)));
+                        value.key().equals("time-zone") ? "time-zone must stand before the first section" : unknown);
             }
-            return value;
-        });
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.submission.Commit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 
@@ -16,6 +17,7 @@ import java.util.Objects;
  * @param computed the grade without regard to its entry in the record
  * @param choice its attempt; null if nothing was handed in
  * @param toGrade the attempts that have to be read or graded before it is known, the most promising first
+ * @param left the free days that it leaves for later assignments
  * @param entry what the record would store for it; null if it is open
  * @param returned null if no command has written this grade
  * @param isNewWork false if the attempt has already counted for a returned grade, for example that of a new team
@@ -24,9 +26,18 @@ public record Standing(
         LabGrade computed,
         Choice choice,
         List<Attempt> toGrade,
+        FreeDays left,
         ReturnedGrade entry,
         ReturnedGrade returned,
         boolean isNewWork) {
+    Standing beside(ReturnedGrade old, boolean isNew) {
+        return new Standing(computed, choice, toGrade, left, entry, old, isNew);
+    }
+    /** Whether its attempt is that of one of these {@code submissions}. */
+    public boolean isOfAny(Collection<String> submissions) {
+        return choice != null && submissions.contains(choice.submission());
+    }
+
     /** Whether stored code, or an upload that this machine has failed to read, still needs a verdict. */
     public boolean lacksVerdict() {
         return toGrade.stream().anyMatch(attempt -> choice.attempts().contains(attempt) && !attempt.isUnreadable());
@@ -64,15 +75,12 @@ public record Standing(
         } else if (old != null && !Objects.equals(old.code(), now.code())) {
             return nameOf(now)
                     + (nameOf(old).equals(nameOf(now)) ? " has other code" : " counts instead of " + nameOf(old));
-        } else if (old != null
-                && old.graded().isPresent()
-                && now.graded().isPresent()
-                && !old.graded().equals(now.graded())) {
-            Revision before = old.graded().get();
-            Revision after = now.graded().get();
-            return now.revisions().size() > old.revisions().size()
-                    ? "graded again: " + after.why()
-                    : otherSettings(before.settings(), after.settings());
+        }
+        Revision first = old == null ? null : old.graded().orElse(null);
+        Revision last = now == null ? null : now.graded().orElse(null);
+        if (first != null && last != null && !first.equals(last)) {
+            boolean isRegrade = now.revisions().size() > old.revisions().size();
+            return isRegrade ? "graded again: " + last.why() : otherSettings(first.settings(), last.settings());
         }
         List<String> before = returned.grade(null).remarks();
         List<String> added = computed.remarks().stream()
@@ -100,8 +108,6 @@ public record Standing(
 
     private static String nameOf(Attempt attempt) {
         Commit commit = attempt.origin().commit();
-        return commit == null || commit.equals(Commit.CUT_OFF)
-                ? attempt.arrival().file()
-                : "commit " + commit.shortId();
+        return commit == null || commit.equals(Commit.CUT_OFF) ? attempt.file() : "commit " + commit.shortId();
     }
 }
