@@ -2,10 +2,9 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import java.io.UncheckedIOException;
+import io.multiraft.grader.campaign.FutureResults;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -35,16 +34,7 @@ public final class Jobs {
                     throw e;
                 }
             })));
-            for (Future<?> each : running) {
-                each.get();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("the grading was interrupted", e);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof UncheckedIOException failure
-                    ? failure
-                    : new IllegalStateException("storing a result failed: " + e.getCause(), e.getCause());
+            running.forEach(FutureResults::await);
         } finally {
             threads.shutdownNow();
             Uninterruptibles.awaitTerminationUninterruptibly(threads);

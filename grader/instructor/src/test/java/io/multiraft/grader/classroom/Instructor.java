@@ -198,7 +198,7 @@ final class Instructor {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler((exception, command, parsed) -> {
                     if (!(exception instanceof IllegalArgumentException
-                            || exception.getCause() instanceof CancellationException)) {
+                            || exception instanceof CancellationException)) {
                         throw new AssertionError(line, exception);
                     }
                     out.println(exception.getMessage());

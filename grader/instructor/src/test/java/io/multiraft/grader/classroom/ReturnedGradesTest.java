@@ -181,6 +181,29 @@ class ReturnedGradesTest {
     }
 
     @Test
+    void aMergeKeepsTheGradesThatTheOtherFolderHasReturned() {
+        you.write("roster.csv", "ID,Name", "1001,Ada", "1002,Ben", "1003,Dov", "1004,Eva");
+        you.put("other/1004", 90);
+        you.run("grade lab3 other --roster roster.csv --results machine");
+        you.run("table --csv section.csv --results machine");
+        assertThat(you.run(1, "merge machine")).contains("has another roster");
+        you.put("in/1004", 20);
+
+        assertThat(you.run(1, "grade lab3 in --roster roster.csv")).contains("1004 Eva, lab3: 90 -> 20");
+        assertThat(you.grades("lab3")).isEqualTo("80,60,0,90");
+    }
+
+    @Test
+    void aRefusedExportReturnsNoGrade() {
+        you.put("single/1001", 80);
+        you.run("grade lab3 single --results machine");
+        Map<String, String> before = you.files("machine");
+
+        you.run(2, "export --format classroom50 --results machine");
+        assertThat(you.files("machine")).isEqualTo(before);
+    }
+
+    @Test
     void nextYearsClassGetsNoGradeOfThisOne() {
         you.write("roster.csv", "ID,Name", "1001,Ada", "2001,Eva", "2002,Fay");
         you.put("next/2001", 50);

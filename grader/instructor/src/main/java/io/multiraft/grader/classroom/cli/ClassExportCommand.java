@@ -18,6 +18,8 @@ import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,8 +57,8 @@ final class ClassExportCommand extends Subcommand {
         Set<String> hiddenTests = table.semester().hiddenTests(new TestCatalogue());
         ExportFormat.Context context = new ExportFormat.Context(hiddenTests, System.getenv(), Instant.now());
         OutputFiles files = state.outputFiles(/* roster= */ null);
-        results.change(() -> state.recordAsReturned(table, table.labs()));
-        int count = 0;
+        Map<Path, String> contents = new LinkedHashMap<>();
+        List<Path> outdated = new ArrayList<>();
         for (String name : table.columns()) {
             Map<String, MarkSheets.Marks> marks = Semester.isHunt(name)
                     ? table.semester().lab(Semester.assignmentOf(name)).marks().byStudent(table.names(), note -> {})
@@ -66,14 +68,16 @@ final class ClassExportCommand extends Subcommand {
                         .resolve(FileNames.portable(submissionOf(row, name)) + "." + format.fileExtension());
                 files.requireFree(file);
                 if (hasFile(row, name)) {
-                    files.write(file, convert(row, name, marks.get(row.name()), context));
-                    count++;
+                    contents.put(file, convert(row, name, marks.get(row.name()), context));
                 } else {
-                    FileAccess.runUnchecked(() -> Files.deleteIfExists(file));
+                    outdated.add(file);
                 }
             }
         }
-        printLine(count + (count == 1 ? " file is in " : " files are in ") + folder);
+        results.change(() -> state.recordAsReturned(table, table.labs()));
+        outdated.forEach(file -> FileAccess.runUnchecked(() -> Files.deleteIfExists(file)));
+        contents.forEach(files::write);
+        printLine(contents.size() + (contents.size() == 1 ? " file is in " : " files are in ") + folder);
         return ExitCode.OK;
     }
 
