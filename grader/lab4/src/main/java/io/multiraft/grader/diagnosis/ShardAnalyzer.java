@@ -176,7 +176,7 @@ public final class ShardAnalyzer implements RunAnalyzer {
             }
         }
         if (before.version() != after.version() || !before.buckets().equals(after.buckets())) {
-            new StatusChecks(run, suspicions, before).check(after);
+            new StatusChecks(run, suspicions, before, isReplaced).check(after);
         }
     }
 

@@ -13,8 +13,12 @@ import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.BucketStatus;
 import java.util.Optional;
 
-/** Compares the status of each bucket with what the configurations and the chunks demand. */
-record StatusChecks(RunFacts run, Suspicions suspicions, ServerView before) {
+/**
+ * Compares the status of each bucket with what the configurations and the chunks demand.
+ *
+ * @param isLoaded whether the server has just restarted or installed a snapshot
+ */
+record StatusChecks(RunFacts run, Suspicions suspicions, ServerView before, boolean isLoaded) {
 
     /** Checks a server whose status has changed. */
     void check(ServerView view) {
@@ -83,12 +87,13 @@ record StatusChecks(RunFacts run, Suspicions suspicions, ServerView before) {
         BucketStatus status = view.status(bucket);
         Optional<Handover> copy = run.configs.lastLoss(view, bucket).filter(run::isCopyNeeded);
         if (status == SERVING || status == PULLING) {
+            String ruleOfAdoption = hasLost(view, bucket) ? "4B.3" : "4A.5";
             suspicions.add(
                     bucket,
                     Harm.ANY,
                     Action.WRITING,
                     Text.of("diagnosis.not-owned", view.server(), bucket, status, view.version())
-                            .breaking(hasLost(view, bucket) ? "4B.3" : "4A.5"));
+                            .breaking(isLoaded ? "4A.9" : ruleOfAdoption));
         } else if (status != FROZEN && copy.isPresent()) {
             suspect(view, bucket, FROZEN, run.explainCopy(view, copy.get()));
         }

@@ -218,10 +218,16 @@ final class ShardJudge implements Observer {
                     () -> index == 0
                             ? Text.of("shard-spec.wrong-initial-status", server, status.text(), expected.text())
                             : Text.of("shard-spec.status-differs", server, index, status.text(), expected.text())
-                                    .breaking(isLoaded ? "4A.9" : "general.same-state"));
+                                    .breaking(isLoaded ? "4A.9" : ruleOfDifference(index, status, expected)));
             status.lastChanges()
                     .forEach((bucket, version) -> checkLastChange(server, status.version(), bucket, version));
         }
+    }
+
+    /** Servers that agree on the version can differ in what they serve only if they disagree about a handover. */
+    private String ruleOfDifference(long index, Status status, Status expected) {
+        boolean hadHandover = !states.get((int) index - 1).awaitedHandovers().isEmpty();
+        return hadHandover && status.version() == expected.version() ? "4B.9" : "general.same-state";
     }
 
     private Status status(Server server) {
