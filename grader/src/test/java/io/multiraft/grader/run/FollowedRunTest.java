@@ -156,6 +156,24 @@ class FollowedRunTest {
     }
 
     @Test
+    void aShortenedRowShowsTheEndOfAValueThatWasAppendedTwice() throws Exception {
+        open(
+                new PlantedBug(
+                        home,
+                        "commandsTakeEffectOnceUnderRandomFaults",
+                        "Sessions",
+                        "sequence > session",
+                        "sequence >= session"),
+                ReportBudget.PRIMARY);
+        browser.press("o"); // with the code, the labels are shortened
+
+        assertThat(rows(".key"))
+                .as("no value lacks its closing quote")
+                .noneMatch(row -> row.matches("(?s).*stores \\w+ = \"[^\"]*"))
+                .anyMatch(row -> row.contains(" = \"…"));
+    }
+
+    @Test
     void bothExecutionsAreMarkedAndNoRefusedPutLooksLikeOne() throws Exception {
         open(
                 new PlantedBug(

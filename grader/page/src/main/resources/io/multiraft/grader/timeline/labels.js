@@ -54,6 +54,21 @@ function linesOf(text, width, font, maxLines) {
 }
 
 /**
+ * Like `fitted`, but a stored value that is cut off keeps its end, because that is where an Append changes it.
+ *
+ * @param {string} text
+ * @param {number} width pixels
+ * @param {string} font as in CSS
+ */
+function fittedWithEndOfValue(text, width, font) {
+  const line = fitted(text, width, font);
+  const [, head, value] = /^(.*? = ")([^"]*")/.exec(text) ?? [];
+  if (!head || !line.startsWith(head) || line.startsWith(head + value)) return line;
+  const ends = [...value].map((_, start, characters) => `${head}…${characters.slice(start).join('')}`);
+  return ends.find((end) => widthOf(end, font) <= width) ?? line;
+}
+
+/**
  * The text in at most `maxLines` lines. If it is too long, the words before its `point` make room for that.
  *
  * @param {string} text
@@ -71,7 +86,7 @@ export function wrapped(text, point, width, font, maxLines) {
   const before = text.slice(0, start).replace(/[ ·]+$/, '');
   const first = linesOf(before, width, font, maxLines).slice(0, maxLines - 1);
   const rest = first.reduce((left, line) => left.slice(line.length).trimStart(), before);
-  const bridge = rest && fitted(`${rest} ·`, width - widthOf(` ${ending}`, font), font);
+  const bridge = rest && fittedWithEndOfValue(`${rest} ·`, width - widthOf(` ${ending}`, font), font);
   if (rest && !bridge && first.length) first.push(fitted(`${first.pop()} ${rest}`, width, font));
   return [...first, bridge ? `${bridge} ${ending}` : ending];
 }
