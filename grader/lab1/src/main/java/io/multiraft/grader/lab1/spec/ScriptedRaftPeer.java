@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A peer of the server under test, in the model-based tests and behind each {@code ScriptedFollower}. It follows
+ * A peer of the server under test, in the model-based tests and inside each {@code ScriptedFollower}. It follows
  * {@link RaftSpecification}, but acts only when the test says so. Therefore all its messages are possible in a real
  * group, whatever the order of the steps.
  */
