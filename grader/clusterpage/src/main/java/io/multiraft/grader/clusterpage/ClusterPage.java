@@ -20,20 +20,7 @@ import java.util.function.Function;
  * #instrument}, and {@link #serve} it when the servers run.
  */
 public final class ClusterPage {
-    static final Assets ASSETS = new Assets(
-            ClusterPage.class,
-            "clusterpage.ui.",
-            List.of(
-                    "actions.js",
-                    "api.js",
-                    "arrows.js",
-                    "charts.js",
-                    "client.js",
-                    "cluster.css",
-                    "groups.js",
-                    "history.js",
-                    "main.js",
-                    "tour.js"));
+    static final Assets ASSETS = new Assets(ClusterPage.class, "clusterpage.ui.");
 
     private final Conditions conditions = new Conditions();
     private final Observations observations = new Observations();

@@ -158,6 +158,8 @@ class PageServerTest {
                 "/%2e%2e/text/page.properties",
                 "/pageserver/Assets.class",
                 "/clusterpage/index.html",
+                "/clusterpage/missing.js",
+                "/clusterpage/../timeline/page.js",
                 "/timeline/page.js",
                 "/api/other"
             })

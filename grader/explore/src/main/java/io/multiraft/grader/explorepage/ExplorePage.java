@@ -23,23 +23,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The page of {@code ./lab explore} and {@code ./lab puzzle}. */
 public final class ExplorePage implements AutoCloseable {
-    private static final Assets ASSETS = new Assets(
-            ExplorePage.class,
-            "explore.ui.",
-            List.of(
-                    "cards.js",
-                    "code.js",
-                    "controls.js",
-                    "envelopes.js",
-                    "explore.css",
-                    "history.js",
-                    "input.js",
-                    "keys.js",
-                    "links.js",
-                    "main.js",
-                    "picture.js",
-                    "server.js",
-                    "texts.js"));
+    private static final Assets ASSETS = new Assets(ExplorePage.class, "explore.ui.");
 
     private final PageServer server;
     private final RunSession session;

@@ -7,17 +7,18 @@ import io.multiraft.grader.timeline.TimelinePage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The files of a page. A request can only choose one of them by its exact path, which consists of the last part of the
  * file's package and its name. So a relative import means the same to the browser as to the type checker.
  *
- * @param owner a class in the package that has {@code index.html} and the page's own files
+ * @param owner a class in the package that has {@code index.html} and the page's own scripts and style sheets
  * @param messagePrefix the scripts get the entries of the catalogue whose keys begin with it
- * @param ownFiles names of the scripts and style sheets that only this page has
  */
-public record Assets(Class<?> owner, String messagePrefix, List<String> ownFiles) {
-    private static final List<String> OF_SERVED_PAGES = List.of("clicks.js", "redraw.js", "request.js");
+public record Assets(Class<?> owner, String messagePrefix) {
+    private static final Pattern SCRIPT_OR_STYLE = Pattern.compile("/([a-z]+)/([a-z-]+\\.(?:js|css))");
 
     private static final List<String> OF_FAILURE_PAGE = List.of(
             "theme.css",
@@ -43,21 +44,20 @@ public record Assets(Class<?> owner, String messagePrefix, List<String> ownFiles
         if (path.equals("/")) {
             return Optional.of(new Asset("text/html", page()));
         }
-        return find(path, owner, ownFiles)
-                .or(() -> find(path, Assets.class, OF_SERVED_PAGES))
-                .or(() -> find(path, TimelinePage.class, OF_FAILURE_PAGE));
-    }
-
-    private static Optional<Asset> find(String path, Class<?> neighbour, List<String> names) {
-        String packageName = neighbour.getPackageName();
-        String folder = packageName.substring(packageName.lastIndexOf('.') + 1);
-        for (String name : names) {
-            if (path.equals("/" + folder + "/" + name)) {
-                String contentType = name.endsWith(".css") ? "text/css" : "text/javascript";
-                return Optional.of(new Asset(contentType, FileAccess.resource(neighbour, name)));
-            }
+        Matcher file = SCRIPT_OR_STYLE.matcher(path);
+        if (!file.matches()) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        String folder = file.group(1);
+        String name = file.group(2);
+        String contentType = name.endsWith(".css") ? "text/css" : "text/javascript";
+        List<Class<?>> neighbours = OF_FAILURE_PAGE.contains(name)
+                ? List.of(owner, Assets.class, TimelinePage.class)
+                : List.of(owner, Assets.class);
+        return neighbours.stream()
+                .filter(each -> each.getPackageName().endsWith("." + folder) && each.getResource(name) != null)
+                .findFirst()
+                .map(neighbour -> new Asset(contentType, FileAccess.resource(neighbour, name)));
     }
 
     private String page() {
