@@ -4,12 +4,7 @@ package io.multiraft.grader.clusterpage;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.multiraft.grader.text.Text;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.json.JsonMapper;
 
 /** A request of the page. It cannot name a file or a command: servers and groups are only looked up in the cluster. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "action")
@@ -43,98 +38,33 @@ sealed interface Action {
     /** An action that only a sharded cluster has. */
     sealed interface OnGroups extends Action {}
 
-    record Put(String key, String value) implements OnKey {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.put", Quotation.of(key), Quotation.of(value));
-        }
-    }
+    record Put(String key, String value) implements OnKey {}
 
-    record Get(String key) implements OnKey {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.get", Quotation.of(key));
-        }
-    }
+    record Get(String key) implements OnKey {}
 
-    record SetLoad(boolean running) implements Action {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of(running ? "clusterpage.ui.start-load" : "clusterpage.ui.stop-load");
-        }
-    }
+    record SetLoad(boolean running) implements Action {}
 
-    record SetSpeed(int slowdown) implements Action {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.ui.speed");
-        }
-    }
+    record SetSpeed(int slowdown) implements Action {}
 
-    record Crash(String server) implements OnServer {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.crash", names.apply(server));
-        }
-    }
+    record Crash(String server) implements OnServer {}
 
-    record Restart(String server) implements OnServer {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.restart", names.apply(server));
-        }
-    }
+    record Restart(String server) implements OnServer {}
 
-    record CutOff(String server) implements OnServer {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.cut-off", names.apply(server));
-        }
-    }
+    record CutOff(String server) implements OnServer {}
 
-    record Reconnect(String server) implements OnServer {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.reconnect", names.apply(server));
-        }
-    }
+    record Reconnect(String server) implements OnServer {}
 
     /** Makes the server the leader of its group. */
-    record Transfer(String server) implements OnServer {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.transfer", names.apply(server));
-        }
-    }
+    record Transfer(String server) implements OnServer {}
 
     /** It names the new group, so that a repetition starts no second one. */
-    record AddGroup(long gid) implements OnGroups {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.add-group", gid);
-        }
-    }
+    record AddGroup(long gid) implements OnGroups {}
 
-    record Join(long gid) implements OnGroups {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.join", gid);
-        }
-    }
+    record Join(long gid) implements OnGroups {}
 
-    record Leave(long gid) implements OnGroups {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.leave", gid);
-        }
-    }
+    record Leave(long gid) implements OnGroups {}
 
-    record Move(int bucket, long gid) implements OnGroups {
-        @Override
-        public Text title(UnaryOperator<String> names) {
-            return Text.of("clusterpage.title.move", bucket, gid);
-        }
-    }
+    record Move(int bucket, long gid) implements OnGroups {}
 
     /** Whether the action has no result while a group has no leader. */
     default boolean waitsForLeader() {
@@ -142,27 +72,21 @@ sealed interface Action {
     }
 
     /** What the list of actions calls this one. {@code names} turns the address of a server into its name. */
-    Text title(UnaryOperator<String> names);
-
-    /** Parses the body of a request; empty unless it has exactly the fields of an action. */
-    static Optional<Action> parse(byte[] json) {
-        try {
-            return Optional.ofNullable(Parser.JSON.readValue(json, Action.class));
-        } catch (JacksonException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** An interface cannot have a private field. */
-    final class Parser {
-        private static final ObjectMapper JSON = JsonMapper.builder()
-                .enable(
-                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
-                        DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
-                        DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-                .build();
-
-        private Parser() {}
+    default Text title(UnaryOperator<String> names) {
+        return switch (this) {
+            case Put put -> Text.of("clusterpage.title.put", Quotation.of(put.key()), Quotation.of(put.value()));
+            case Get get -> Text.of("clusterpage.title.get", Quotation.of(get.key()));
+            case SetLoad load -> Text.of(load.running() ? "clusterpage.ui.start-load" : "clusterpage.ui.stop-load");
+            case SetSpeed _ -> Text.of("clusterpage.ui.speed");
+            case Crash(String server) -> Text.of("clusterpage.title.crash", names.apply(server));
+            case Restart(String server) -> Text.of("clusterpage.title.restart", names.apply(server));
+            case CutOff(String server) -> Text.of("clusterpage.title.cut-off", names.apply(server));
+            case Reconnect(String server) -> Text.of("clusterpage.title.reconnect", names.apply(server));
+            case Transfer(String server) -> Text.of("clusterpage.title.transfer", names.apply(server));
+            case AddGroup(long gid) -> Text.of("clusterpage.title.add-group", gid);
+            case Join(long gid) -> Text.of("clusterpage.title.join", gid);
+            case Leave(long gid) -> Text.of("clusterpage.title.leave", gid);
+            case Move(int bucket, long gid) -> Text.of("clusterpage.title.move", bucket, gid);
+        };
     }
 }

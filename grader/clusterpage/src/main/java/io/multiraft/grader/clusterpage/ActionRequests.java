@@ -12,6 +12,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Answers the requests in which the page asks for an {@link Action}. Its outcome goes into the {@link ActionLog}. */
 final class ActionRequests {
@@ -20,6 +24,15 @@ final class ActionRequests {
 
     private static final Executor THREADS = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("page-action-", 0).factory());
+
+    /** Accepts a request only if it has exactly the fields of an action. */
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(
+                    DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                    DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
+                    DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .build();
 
     private final Semaphore actionPermits = new Semaphore(MAX_WAITING_ACTIONS);
     /** The end of the last command on each key that has one waiting. */
@@ -36,13 +49,21 @@ final class ActionRequests {
     }
 
     Response respond(byte[] body) {
-        Optional<Action> parsed = Action.parse(body);
+        Optional<Action> parsed = parse(body);
         if (parsed.isEmpty()) {
             return Response.refusal(HttpURLConnection.HTTP_BAD_REQUEST, Text.of("pageserver.no-action"));
         }
         Action action = parsed.get();
         log.begin(action, titles.apply(action)).ifPresent(number -> start(number, action));
         return Response.json(HttpURLConnection.HTTP_OK, Map.of("ok", true));
+    }
+
+    private static Optional<Action> parse(byte[] json) {
+        try {
+            return Optional.ofNullable(JSON.readValue(json, Action.class));
+        } catch (JacksonException e) {
+            return Optional.empty();
+        }
     }
 
     /** An action that repairs the cluster must not wait for those that wait for the repair. */

@@ -24,18 +24,17 @@ record GroupActions(
     ActionResult perform(Action.OnGroups action) {
         if (!cluster.isSharded()) {
             return ActionResult.failed(Text.of("clusterpage.not-sharded"));
-        } else if (action instanceof Action.Join join) {
-            return join(join.gid());
-        } else if (action instanceof Action.Leave leave) {
-            return change(ConfigCommands.leave(List.of(leave.gid())), Text.of("clusterpage.left", leave.gid()))
-                    .withCommand(commands.forCluster("config", "leave", leave.gid()));
-        } else if (action instanceof Action.Move move) {
-            return change(
-                            ConfigCommands.move(move.bucket(), move.gid()),
-                            Text.of("clusterpage.moved", move.bucket(), move.gid()))
-                    .withCommand(commands.forCluster("config", "move", move.bucket(), move.gid()));
         }
-        return addGroup(((Action.AddGroup) action).gid());
+        return switch (action) {
+            case Action.AddGroup(long gid) -> addGroup(gid);
+            case Action.Join(long gid) -> join(gid);
+            case Action.Leave(long gid) ->
+                change(ConfigCommands.leave(List.of(gid)), Text.of("clusterpage.left", gid))
+                        .withCommand(commands.forCluster("config", "leave", gid));
+            case Action.Move(int bucket, long gid) ->
+                change(ConfigCommands.move(bucket, gid), Text.of("clusterpage.moved", bucket, gid))
+                        .withCommand(commands.forCluster("config", "move", bucket, gid));
+        };
     }
 
     private ActionResult addGroup(long gid) {
@@ -44,21 +43,11 @@ record GroupActions(
         } else if (!cluster.addGroup(gid, configs.latest())) {
             return ActionResult.failed(Text.of("clusterpage.not-next-group", gid));
         }
-        RunningCluster.Layout layout = cluster.layout();
+        String peers = CommandLines.addresses(cluster.layout().groups().get(gid));
+        String config = CommandLines.addresses(cluster.layout().configServers());
+        String line = "server shard --gid %s --id N --peers %s --config %s --data DIR".formatted(gid, peers, config);
         return ActionResult.done(Text.of("clusterpage.group-started", gid))
-                .withCommand(CommandLines.of(List.of(
-                        "server",
-                        "shard",
-                        "--gid",
-                        Long.toString(gid),
-                        "--id",
-                        "N",
-                        "--peers",
-                        CommandLines.addresses(layout.groups().get(gid)),
-                        "--config",
-                        CommandLines.addresses(layout.configServers()),
-                        "--data",
-                        "DIR")));
+                .withCommand(CommandLines.of(List.of(line.split(" "))));
     }
 
     private ActionResult join(long gid) {

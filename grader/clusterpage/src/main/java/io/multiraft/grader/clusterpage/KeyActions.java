@@ -12,6 +12,7 @@ import io.multiraft.shard.Key2BucketID;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Puts or gets a key with a new client, as {@code ./lab kv} does, and follows the command to its log entry. */
 record KeyActions(
@@ -30,7 +31,7 @@ record KeyActions(
     }
 
     private ActionResult execute(KvCommand command) {
-        FollowedCommand followed = new FollowedCommand(command);
+        FollowedCommand followed = new FollowedCommand(command, new AtomicReference<>());
         observations.followed().add(followed);
         try (BlockingKvClient client = clients.openKvClient()) {
             return executeWith(client, command).withRoute(routeOf(followed));
@@ -81,15 +82,13 @@ record KeyActions(
         if (bucket != null) {
             steps.add(Text.of("clusterpage.route.bucket", bucket));
         }
-        Optional<FollowedCommand.Execution> execution = followed.execution();
+        Optional<FollowedCommand.Execution> execution =
+                Optional.ofNullable(followed.execution().get());
         execution.ifPresent(done -> steps.addAll(stepsOf(done, followed.command(), layout)));
         return new ActionResult.Route(
                 bucket,
                 execution.map(done -> done.address().text()).orElse(null),
-                execution
-                        .filter(done -> done.index().isPresent())
-                        .map(done -> done.index().getAsLong())
-                        .orElse(null),
+                execution.flatMap(FollowedCommand.Execution::index).orElse(null),
                 steps.stream().map(Text::shown).toList());
     }
 
@@ -103,7 +102,7 @@ record KeyActions(
         });
         steps.add(Text.of("clusterpage.route.leader", ClusterView.nameOf(execution.server())));
         if (execution.index().isPresent()) {
-            steps.add(Text.of("clusterpage.route.index", execution.index().getAsLong()));
+            steps.add(Text.of("clusterpage.route.index", execution.index().get()));
         } else if (command.getOperation() == Operation.GET) {
             steps.add(Text.of("clusterpage.route.no-entry"));
         }

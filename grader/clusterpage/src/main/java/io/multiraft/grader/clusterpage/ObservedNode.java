@@ -25,7 +25,6 @@ import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -219,11 +218,10 @@ final class ObservedNode implements Node {
                 replied.complete(answer);
                 reply.send(answer);
             });
-            OptionalLong index =
-                    definition.status().get().lastIndex() == next ? OptionalLong.of(next) : OptionalLong.empty();
+            Optional<Long> index = definition.status().get().lastIndex() == next ? Optional.of(next) : Optional.empty();
             CompletableFuture<?> _ = replied.thenAccept(answer -> {
                 if (isExecuted(answer)) {
-                    followed.setExecution(new FollowedCommand.Execution(identity(), definition.address(), index));
+                    followed.execution().set(new FollowedCommand.Execution(identity(), definition.address(), index));
                 }
             });
         }

@@ -6,15 +6,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogTermsTest {
     private final LogTerms log = new LogTerms();
 
-    private void add(long prevLogIndex, long prevLogTerm, long... terms) {
+    /** A request is given by its prevLogIndex, its prevLogTerm and the terms of its entries. */
+    private void add(String numbers) {
+        long[] values = Stream.of(numbers.split(" ")).mapToLong(Long::parseLong).toArray();
         AppendEntriesRequest.Builder request =
-                AppendEntriesRequest.newBuilder().setPrevLogIndex(prevLogIndex).setPrevLogTerm(prevLogTerm);
-        LongStream.of(terms).forEach(term -> request.addEntriesBuilder().setTerm(term));
+                AppendEntriesRequest.newBuilder().setPrevLogIndex(values[0]).setPrevLogTerm(values[1]);
+        LongStream.of(values)
+                .skip(2)
+                .forEach(term -> request.addEntriesBuilder().setTerm(term));
         log.add(request.build());
     }
 
@@ -25,45 +32,24 @@ class LogTermsTest {
                 .collect(Collectors.joining());
     }
 
-    @Test
-    void theEntriesOfRequestsAreKnown() {
-        add(0, 0, 1, 1, 2);
-        add(3, 2, 2, 2);
-        assertThat(terms()).isEqualTo("11222?");
-    }
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            the entries of requests are known                            | 0 0 1 1 2; 3 2 2 2   | 11222?
+            a heartbeat reveals one entry                                | 5 3                  | ????3?
+            entries between two of the same term have that term          | 5 3; 2 3             | ?3333?
+            a repeated request changes nothing                           | 0 0 1 1 2 3; 1 1 1   | 1123??
+            a conflicting entry replaces all entries from its index on   | 0 0 1 1 1 2 2; 2 1 4 | 114???
+            an older term can replace a newer one, as in Figure 8 (c)    | 0 0 1 3; 1 1 2 4     | 124???
+            """)
+    void requestsRevealTheTermsOfEntries(String rule, String requests, String expected) {
+        Stream.of(requests.split("; ")).forEach(this::add);
 
-    @Test
-    void aHeartbeatRevealsOneEntryAndTheEntriesUpToAnotherOfItsTerm() {
-        add(5, 3);
-        assertThat(terms()).isEqualTo("????3?");
-        add(2, 3);
-        assertThat(terms()).isEqualTo("?3333?");
-    }
-
-    @Test
-    void aRepeatedRequestChangesNothing() {
-        add(0, 0, 1, 1, 2, 3);
-        add(1, 1, 1);
-        assertThat(terms()).isEqualTo("1123??");
-    }
-
-    @Test
-    void aConflictingEntryReplacesAllEntriesFromItsIndexOn() {
-        add(0, 0, 1, 1, 1, 2, 2);
-        add(2, 1, 4);
-        assertThat(terms()).isEqualTo("114???");
-    }
-
-    @Test
-    void anEntryOfAnOlderTermCanReplaceOneOfANewerTerm() { // Figure 8 (c)
-        add(0, 0, 1, 3);
-        add(1, 1, 2, 4);
-        assertThat(terms()).isEqualTo("124???");
+        assertThat(terms()).as(rule).isEqualTo(expected);
     }
 
     @Test
     void entriesThatACrashHasLostAreForgotten() {
-        add(0, 0, 1, 1, 1, 2);
+        add("0 0 1 1 1 2");
         log.truncateAfter(2);
         assertThat(terms()).isEqualTo("11????");
     }
