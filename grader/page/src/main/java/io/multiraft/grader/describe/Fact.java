@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.describe;
 
-import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.protobuf.ByteString;
-import java.util.Locale;
+import tools.jackson.databind.EnumNamingStrategies;
+import tools.jackson.databind.annotation.EnumNaming;
 
 /**
  * A part of the replicated state of a server.
@@ -16,6 +16,7 @@ public record Fact(Kind kind, String id, int bucket, String text) {
     static final int NO_BUCKET = -1;
 
     /** What a fact is about. */
+    @EnumNaming(EnumNamingStrategies.LowerCaseStrategy.class)
     public enum Kind {
         VALUE(MarkKind.VALUE),
         SESSION(MarkKind.SESSION),
@@ -34,12 +35,6 @@ public record Fact(Kind kind, String id, int bucket, String text) {
 
         Kind(MarkKind mark) {
             this.mark = mark;
-        }
-
-        /** The name by which scripts and style sheets know it. */
-        @JsonValue
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
         }
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.describe;
 
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.text.Text;
-import java.util.Locale;
+import tools.jackson.databind.EnumNamingStrategies;
+import tools.jackson.databind.annotation.EnumNaming;
 
 /**
  * What a message carries, in the reader's language.
@@ -13,6 +13,7 @@ import java.util.Locale;
  */
 public record Label(Topic topic, String title, String detail, boolean refusal) {
     /** What a message is about. */
+    @EnumNaming(EnumNamingStrategies.LowerCaseStrategy.class)
     public enum Topic {
         VOTE,
         LOG,
@@ -24,13 +25,7 @@ public record Label(Topic topic, String title, String detail, boolean refusal) {
         HANDOVER,
         /** Data of a bucket. */
         CHUNK,
-        OTHER;
-
-        /** The name by which scripts and style sheets know it. */
-        @JsonValue
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        OTHER
     }
 
     static Label of(Topic topic, String title, String detail) {

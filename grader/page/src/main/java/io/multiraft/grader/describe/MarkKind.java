@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.describe;
 
-import com.fasterxml.jackson.annotation.JsonValue;
-import java.util.Locale;
+import tools.jackson.databind.EnumNamingStrategies;
+import tools.jackson.databind.annotation.EnumNaming;
 
 /** What a node has done in an event. The kind determines the colour of its description. */
+@EnumNaming(EnumNamingStrategies.LowerCaseStrategy.class)
 public enum MarkKind {
     // elections
     TERM,
@@ -58,11 +59,5 @@ public enum MarkKind {
     /** A request that may have broken a transaction. */
     CAUSE,
     /** Words that belong to no node. */
-    REMARK;
-
-    /** The name by which scripts and style sheets know it. */
-    @JsonValue
-    public String word() {
-        return name().toLowerCase(Locale.ROOT);
-    }
+    REMARK
 }

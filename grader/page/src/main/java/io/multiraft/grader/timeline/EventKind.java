@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.fasterxml.jackson.annotation.JsonValue;
-import java.util.Locale;
+import tools.jackson.databind.EnumNamingStrategies;
+import tools.jackson.databind.annotation.EnumNaming;
 
 /** What has started an event of a {@link Timeline}. */
+@EnumNaming(EnumNamingStrategies.LowerCaseStrategy.class)
 enum EventKind {
     START,
     MESSAGE,
@@ -26,11 +27,5 @@ enum EventKind {
     /** In a run by hand, any event of a node but its start. */
     HANDLER,
     /** Stands for events that are not recorded. */
-    EARLIER;
-
-    /** The name by which scripts and style sheets know it. */
-    @JsonValue
-    public String word() {
-        return name().toLowerCase(Locale.ROOT);
-    }
+    EARLIER
 }

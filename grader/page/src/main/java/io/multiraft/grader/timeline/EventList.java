@@ -28,13 +28,7 @@ final class EventList {
 
     /** Such an event, which is not in the list yet. */
     Event create(Integer lane, EventKind kind, String name) {
-        Event event = new Event();
-        event.time = nowMicros();
-        event.number = simulation.eventCount();
-        event.lane = lane;
-        event.kind = kind;
-        event.name = name;
-        return event;
+        return Event.of(nowMicros(), simulation.eventCount(), lane, kind, name);
     }
 
     Event add(Event event) {

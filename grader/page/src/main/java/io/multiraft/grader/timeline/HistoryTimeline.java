@@ -89,12 +89,8 @@ public final class HistoryTimeline {
         operationAtIndex.forEach((index, operation) -> {
             boolean isCall = index == operation.callIndex();
             long time = isCall ? operation.callTime() : operation.returnTime();
-            Event event = new Event();
-            event.time = time;
-            event.number = index;
-            event.lane = lanes.get(operation.client());
-            event.kind = isCall ? EventKind.CALL : EventKind.RETURN;
-            event.name = event.kind.word();
+            EventKind kind = isCall ? EventKind.CALL : EventKind.RETURN;
+            Event event = Event.of(time, index, lanes.get(operation.client()), kind, isCall ? "call" : "return");
             event.cause = isCall ? null : eventPositions.get(operation.callIndex());
             event.mark(isCall ? MarkKind.CALL : MarkKind.RESULT, operation.text());
             eventPositions.put(index, events.size());

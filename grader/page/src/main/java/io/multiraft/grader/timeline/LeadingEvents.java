@@ -32,7 +32,7 @@ final class LeadingEvents {
         } else if (!timeline.events().isEmpty() && timeline.events().get(0).kind == EventKind.DIRECT) {
             leading.markCalls();
         }
-        return timeline.withKeyEvents(List.copyOf(leading.marked));
+        return timeline.with(List.copyOf(leading.marked), timeline.story());
     }
 
     /** A test often notices a wrong change only when it reads the state. */

@@ -106,11 +106,15 @@ public record Timeline(
         return keyEvents.isEmpty() ? events.size() - 1 : LeadingEvents.violationIn(this);
     }
 
-    Timeline withKeyEvents(List<Integer> newKeyEvents) {
-        return with(newKeyEvents, story);
+    Timeline with(List<Integer> newKeyEvents, Story newStory) {
+        return with(newKeyEvents, newStory, listing);
     }
 
-    Timeline with(List<Integer> newKeyEvents, Story newStory) {
+    Timeline with(Listing newListing) {
+        return with(keyEvents, story, newListing);
+    }
+
+    private Timeline with(List<Integer> newKeyEvents, Story newStory, Listing newListing) {
         return new Timeline(
                 lanes,
                 events,
@@ -123,27 +127,9 @@ public record Timeline(
                 newKeyEvents,
                 earlierSimulationCount,
                 hasLineNumbers,
-                listing,
-                omission,
-                newStory);
-    }
-
-    Timeline with(Listing newListing) {
-        return new Timeline(
-                lanes,
-                events,
-                messages,
-                bands,
-                operations,
-                buckets,
-                owners,
-                keys,
-                keyEvents,
-                earlierSimulationCount,
-                hasLineNumbers,
                 newListing,
                 omission,
-                story);
+                newStory);
     }
 
     /**
@@ -303,6 +289,16 @@ public record Timeline(
 
         /** That code; null if there is none, or if the page has no room for it. */
         public EventCode code;
+
+        static Event of(long time, long number, Integer lane, EventKind kind, String name) {
+            Event event = new Event();
+            event.time = time;
+            event.number = number;
+            event.lane = lane;
+            event.kind = kind;
+            event.name = name;
+            return event;
+        }
 
         /** Notes that the present {@link #variables} may have got their values in earlier events. */
         void doubtOriginOfVariables() {

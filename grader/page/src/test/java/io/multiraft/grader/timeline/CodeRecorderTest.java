@@ -143,7 +143,7 @@ class CodeRecorderTest {
         Timeline run = runs.run("send", "idle");
         int vote = 3;
 
-        assertThat(LeadingEvents.addTo(run.withKeyEvents(List.of(vote))).keyEvents())
+        assertThat(LeadingEvents.addTo(run.with(List.of(vote), run.story())).keyEvents())
                 .containsExactly(1, vote);
     }
 

@@ -26,9 +26,7 @@ class ExplainingEventsTest {
     private static final List<Event> EVENTS = List.of(vote(0, 1), vote(1, 2), vote(0, 2), vote(0, 3));
 
     private static Event vote(int lane, long term) {
-        Event event = new Event();
-        event.lane = lane;
-        event.kind = EventKind.MESSAGE;
+        Event event = Event.of(0, 0, lane, EventKind.MESSAGE, null);
         event.markTerm(MarkKind.VOTE, "votes", term);
         return event;
     }
