@@ -5,53 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.Listing;
-import io.multiraft.grader.testing.Browser;
 import io.multiraft.grader.text.Text;
-import java.io.IOException;
+import io.multiraft.grader.timeline.TimelinePage.Heading;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code panel of the failure page, in a browser. */
-@Tag("ci")
-class CodePanelTest {
+class CodePanelTest extends FailurePageTestBase {
     private static final String COUNT = "[data-field='Counter.count']";
-
-    @AutoClose
-    private static Browser browser;
 
     private static CounterRuns runs;
     private static Timeline timeline;
 
-    @TempDir
-    private Path folder;
-
     @BeforeAll
-    static void start(@TempDir Path home, @TempDir Path profile) throws IOException, InterruptedException {
+    static void start(@TempDir Path home) throws Exception {
         runs = new CounterRuns(home, CounterRuns.SOURCE);
         timeline = runs.run("add", "idle", "collect");
-        browser = Browser.start(profile);
         browser.emulate(1280, 720, true);
     }
 
-    @AfterEach
-    void thePageHadNoError() {
-        assertThat(browser.consoleMessages()).isEmpty();
-    }
-
-    private void open(Timeline shown) throws IOException, InterruptedException {
-        Path page = folder.resolve("run.html");
-        TimelinePage.write(
-                page,
-                new TimelinePage.Heading(false, null, null, null, null, null, "0A", "a test", List.of(), false, null),
-                shown);
-        browser.open(page.toUri());
+    private void open(Timeline shown) throws Exception {
+        open(new Heading(false, null, null, null, null, null, "0A", "a test", List.of(), false, null), shown);
     }
 
     private static void foldAsGivenCode(String method, Timeline shown) {
@@ -72,13 +50,13 @@ class CodePanelTest {
                         event.code.calls().stream().map(fold).toList(), event.code.notes(), event.code.remarks()));
     }
 
-    private static String of(String selector, String expression) throws IOException, InterruptedException {
+    private static String of(String selector, String expression) throws Exception {
         return browser.evaluate("document.querySelector(`" + selector + "`)." + expression)
                 .asString();
     }
 
     @Test
-    void aClickOnAFieldLeadsToItsLineAndOneOnAFoldOpensIt() throws IOException, InterruptedException {
+    void aClickOnAFieldLeadsToItsLineAndOneOnAFoldOpensIt() throws Exception {
         Timeline withFold = runs.run("add", "idle", "collect");
         foldAsGivenCode("Counter.step", withFold);
         open(withFold);
@@ -92,7 +70,7 @@ class CodePanelTest {
     }
 
     @Test
-    void theKeyboardSelectsEventsFollowsFieldsAndHidesThePanel() throws IOException, InterruptedException {
+    void theKeyboardSelectsEventsFollowsFieldsAndHidesThePanel() throws Exception {
         open(timeline);
         assertThat(of("#code", "innerText")).contains("Counter.collect");
         browser.press("ArrowLeft");
@@ -107,7 +85,7 @@ class CodePanelTest {
     }
 
     @Test
-    void aClickOnAFieldThatAConditionHasReadLeadsToTheLineThatHasSetIt() throws IOException, InterruptedException {
+    void aClickOnAFieldThatAConditionHasReadLeadsToTheLineThatHasSetIt() throws Exception {
         open(runs.runUntilStuck("add", "poll", "poll", "poll"));
 
         browser.click(".of-read");
@@ -116,7 +94,7 @@ class CodePanelTest {
     }
 
     @Test
-    void sourceIsText() throws IOException, InterruptedException {
+    void sourceIsText() throws Exception {
         open(timeline);
         browser.press("ArrowLeft");
         browser.press("ArrowLeft");
@@ -126,7 +104,7 @@ class CodePanelTest {
     }
 
     @Test
-    void withoutARecordingThePageHasNoPanelAndSaysWhy() throws IOException, InterruptedException {
+    void withoutARecordingThePageHasNoPanelAndSaysWhy() throws Exception {
         open(timeline.with(Listing.missing(Text.of("probe.runs-isolated"))));
 
         assertThat(of("#code", "offsetWidth")).isEqualTo("0");

@@ -4,42 +4,21 @@ package io.multiraft.grader.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.describe.MarkKind;
-import io.multiraft.grader.testing.Browser;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;
+import io.multiraft.grader.timeline.TimelinePage.Heading;
 import java.net.URI;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reader finds the way through a failure page with keys and clicks, and is told what it leaves out. */
-@Tag("ci")
-class PageNavigationTest {
-    @AutoClose
-    private static Browser browser;
-
-    @TempDir
-    private Path folder;
-
-    private final List<Lane> lanes = new ArrayList<>();
-    private final List<Event> events = new ArrayList<>();
-    private final List<Timeline.Band> bands = new ArrayList<>();
-
-    @BeforeAll
-    static void start(@TempDir Path profile) throws Exception {
-        browser = Browser.start(profile);
-    }
+class PageNavigationTest extends FailurePageTestBase {
 
     /** Five servers take turns in 100 events, whose numbers are 500, 505 and so on. Every tenth one is an election. */
     @BeforeEach
@@ -58,27 +37,16 @@ class PageNavigationTest {
     }
 
     private Event add(Integer lane, EventKind kind) {
-        Event event = new Event();
-        event.time = events.size() * 1_000L;
-        event.number = 500 + 5L * events.size();
-        event.lane = lane;
-        event.kind = kind;
-        event.name = "tick";
-        events.add(event);
+        Event event = add(lane, kind, "tick");
+        event.number = 500 + 5 * event.number;
         return event;
     }
 
-    private URI open(Integer... marked) throws Exception {
-        Path page = folder.resolve("run.html");
+    private void open(Integer... marked) throws Exception {
         Evidence evidence = new Evidence(List.of(new Argument("index", Argument.Type.INDEX, 3)), List.of(), List.of());
-        TimelinePage.write(
-                page,
-                new TimelinePage.Heading(
-                        true, "LOG_MATCHING", "", "facts", evidence, null, "1B", "a test", List.of(), false, null),
-                new Timeline(
-                        lanes, events, List.of(), bands, List.of(), List.of(), List.of(), List.of(marked), 0, false));
-        browser.open(page.toUri());
-        return page.toUri();
+        Heading heading =
+                new Heading(true, "LOG_MATCHING", "", "facts", evidence, null, "1B", "a test", List.of(), false, null);
+        open(heading, timeline(marked));
     }
 
     private static int shownEvent() throws Exception {
@@ -149,7 +117,8 @@ class PageNavigationTest {
         events.get(20).number = 595; // the test acts after event 595
         events.get(20).kind = EventKind.STEP;
         events.get(20).lane = null;
-        URI page = open(99);
+        open(99);
+        URI page = page().toUri();
         browser.open(URI.create(page + "#event=595"));
         assertThat(browser.text("#panel h2")).isEqualTo("n5: timer tick");
         assertThat(shownEvent()).isEqualTo(595);
