@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AnswerTest {
     private static final Path HOME = LabHome.path();
     private static final Puzzles PUZZLES = new Puzzles(HOME);
-    static final PuzzleCode CODE = new PuzzleCode(HOME);
+    private static final PuzzleCode CODE = new PuzzleCode(HOME);
     private static final Player PLAYER = new LocalPlayer();
 
     static Stream<String> names() {
@@ -164,5 +164,20 @@ class AnswerTest {
                 .map(GradeReport.Test::status)
                 .containsExactly(Status.PASSED, Status.FAILED, Status.FAILED, Status.NOT_STARTED);
         assertThat(List.of(report.score(), report.max())).containsExactly(1L, 5L);
+    }
+
+    /** A student's answer is stored data. The folder has one copy of each released answer; never rewrite one. */
+    static List<Path> releasedAnswers() {
+        return FileAccess.filesIn(HOME.resolve("grader/explore/src/test/answers"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasedAnswers")
+    void anAnswerOfAnEarlierReleaseStillSolvesItsPuzzle(Path file) {
+        RunFile run = RunFile.read(file);
+
+        Answer answer = Answer.of(PUZZLES.answeredBy(run).orElseThrow(), run, CODE, PLAYER);
+
+        assertThat(answer.counts()).as(answer.verdict()::toString).isTrue();
     }
 }

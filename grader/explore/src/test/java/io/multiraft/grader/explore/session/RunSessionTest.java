@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.code.Listing;
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.PlayerProcess;
@@ -47,6 +48,10 @@ class RunSessionTest {
     @TempDir
     Path folder;
 
+    private static RunSession session(OpenRun run) {
+        return new RunSession(HOME, REFERENCE, PLAYER, run);
+    }
+
     private OpenRun open(String text) {
         FileAccess.write(folder.resolve("my.run"), text);
         return OpenRun.read(folder.resolve("my.run"));
@@ -54,7 +59,7 @@ class RunSessionTest {
 
     @Test
     void aRefusedActionAndASaveLoseNothing() {
-        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open("timeout n1 # mine\nsettle\n"));
+        RunSession session = session(open("timeout n1 # mine\nsettle\n"));
 
         assertThatThrownBy(() -> session.add(1, "deliver n2 n3")).hasMessageContaining("No message");
         assertThat(session.view().position().steps()).hasSize(2);
@@ -67,8 +72,7 @@ class RunSessionTest {
 
     @Test
     void aLeaderThatHasCrashedWhileItWaitedForABucketAnnouncesNoMove() {
-        RunSession session = new RunSession(
-                HOME, REFERENCE, PLAYER, open("system sharded 3\njoin admin 1 2\nrun 1000\nmove admin 1 1"));
+        RunSession session = session(open("system sharded 3\njoin admin 1 2\nrun 1000\nmove admin 1 1"));
         Position position = session.view().position();
         while (position.handovers().isEmpty()) {
             position = session.add(position.steps().size(), "run").position();
@@ -88,7 +92,7 @@ class RunSessionTest {
     void anAnswerWithActionsAfterTheHarmStaysSavedWhileBothSystemsAreShown() {
         String answer =
                 "puzzle two-votes;timeout n1;timeout n2;deliver n1 n3;deliver n2 n3;deliver n3 n1;deliver n3 n2;settle";
-        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open(answer.replace(';', '\n')));
+        RunSession session = session(open(answer.replace(';', '\n')));
 
         session.compare(true);
         assertThat(session.saved().content()).isEqualTo(SavedRun.Content.THIS_RUN);
@@ -101,7 +105,7 @@ class RunSessionTest {
     void theCopyOfACopyContinuesItsSeriesAndTheCommandCanBePasted() {
         Path copy = folder.resolve("my run.run.bak");
         FileAccess.write(copy, "timeout n1\n");
-        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, OpenRun.read(copy));
+        RunSession session = session(OpenRun.read(copy));
         session.add(0, "timeout n2");
 
         assertThat(session.save().toString()).contains("./lab replay '" + copy + "'");
@@ -139,7 +143,7 @@ class RunSessionTest {
     @CsvSource({"1C, propose n1 x", "2C, put me k x", "3C, move me 0 1", "4D, put me k x", "4G, txn me put k x get m"})
     void aRandomizedRunContinuesAfterAnyEvent(String step, String command) throws ReflectiveOperationException {
         OpenRun open = new OpenRun(folder.resolve("my.run"), RunFile.fromEvent(0), Optional.of(scheduleOf(step)));
-        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open);
+        RunSession session = session(open);
 
         for (long event : List.of(0L, 57L, 400L)) {
             assertThat(session.forkAt(event).position().events()).isEqualTo(event);
@@ -152,17 +156,15 @@ class RunSessionTest {
         session.goTo(0);
 
         assertThat(position.end()).isNull();
-        assertThat(new RunSession(HOME, REFERENCE, PLAYER, OpenRun.read(open.file()))
-                        .view()
-                        .position())
-                .isEqualTo(position);
+        Position reopened = session(OpenRun.read(open.file())).view().position();
+        assertThat(reopened).isEqualTo(position);
     }
 
     @Test
     void twoNewRunsGetTwoFiles() {
         OpenRun unnamed = OpenRun.unnamed(folder, RunFile.of(SystemKind.RAFT), Optional.empty());
-        RunSession first = new RunSession(HOME, REFERENCE, PLAYER, unnamed);
-        RunSession second = new RunSession(HOME, REFERENCE, PLAYER, unnamed);
+        RunSession first = session(unnamed);
+        RunSession second = session(unnamed);
         first.add(0, "timeout n1");
         second.add(0, "timeout n2");
 
@@ -178,7 +180,7 @@ class RunSessionTest {
 
     @Test
     void aLastLineThatOnlyBeginsLikeTheNewOneIsKept() {
-        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open("run 10"));
+        RunSession session = session(open("run 10"));
 
         session.add(0, "run 100");
         session.save();
@@ -188,8 +190,7 @@ class RunSessionTest {
 
     @Test
     void aScriptedTestCanBeFollowedStepByStepAndTakenOver() {
-        RunSession session =
-                new RunSession(HOME, REFERENCE, PLAYER, open("from 0 acknowledgedEntriesSurviveARestart 1"));
+        RunSession session = session(open("from 0 acknowledgedEntriesSurviveARestart 1"));
         List<String> offered = new ArrayList<>();
 
         for (Position.Effect next = session.view().position().origin().next(); offered.size() < 2; ) {
@@ -203,9 +204,7 @@ class RunSessionTest {
 
         assertThat(offered.get(0)).startsWith("n1: appends");
         assertThat(view.position().nodes()).map(Position.Node::scripted).startsWith(false, true);
-        assertThat(new RunSession(HOME, REFERENCE, PLAYER, OpenRun.read(folder.resolve("my.run")))
-                        .view()
-                        .position())
+        assertThat(session(OpenRun.read(folder.resolve("my.run"))).view().position())
                 .isEqualTo(view.position());
     }
 
@@ -230,5 +229,41 @@ class RunSessionTest {
                 .isInstanceOf(ManualControl.Stopped.class);
         return new StoredSchedule(
                 1, test.name(), Property.CRASH, "", metrics.schedule().orElseThrow());
+    }
+
+    @Test
+    void aReaderSeesHowAPutIsRoutedAndTheRunStaysTheSame() {
+        RunSession session = session(OpenRun.read(HOME.resolve("docs/examples/runs/routed-put.run")));
+        RunView view = session.view();
+
+        assertThat(view.problem()).isNull();
+        assertThat(session.code(view.position().events()).summary().listing().methods())
+                .map(Listing.Method::name)
+                .contains("RoutingClient.execute", "ShardKv.doCommand", "Store.execute");
+        assertThat(session.view()).isEqualTo(view);
+    }
+
+    @Test
+    void neitherAPuzzleNorAReferenceThatStandsInShowsCode() {
+        RunSession puzzle = session(open("puzzle two-votes\ntimeout n1"));
+        ImplementationChoice ownButRaft = ImplementationChoice.all("mine").with(Layer.RAFT, "reference");
+        RunSession standIn = new RunSession(HOME, ownButRaft, PLAYER, open("timeout n1"));
+
+        for (RunSession session : List.of(puzzle, standIn)) {
+            assertThat(session.code(1).timeline().toString())
+                    .contains("is not shown")
+                    .doesNotContain("RaftNode");
+        }
+    }
+
+    @Test
+    void theCodeIsThatOfTheLastViewEvenIfItWasEditedSince(@TempDir Path home) {
+        Path sources = SampleFiles.writeSolved(home, "lab1", text -> text);
+        RunSession session = new RunSession(home, ImplementationChoice.all("mine"), PLAYER, open("timeout n1"));
+        long events = session.view().position().events();
+
+        FileAccess.write(sources.resolve("RaftNode.java"), "class RaftNode {");
+
+        assertThat(session.code(events).timeline().toString()).contains("currentTerm++");
     }
 }
