@@ -108,7 +108,7 @@ final class ActionRecorder implements RunRecorder {
     @Override
     public void onScripted(SimNode node, Scripted action) {
         if (action instanceof Scripted.RaftLayer raft) {
-            state.follow(node, raft);
+            state.stateOf(node).follow(raft);
         } else if (action instanceof Scripted.Request request) {
             names.observe(new Address(request.client()), request.content());
         }
@@ -143,7 +143,7 @@ final class ActionRecorder implements RunRecorder {
         if (cause instanceof NodeEvent.Start && node.incarnation() > 1) {
             descriptions.add(new Description(MarkKind.RESTART, Text.format("page.restarts")));
             if (system == SystemKind.RAFT) {
-                state.checkVote(node).ifPresent(descriptions::add);
+                state.stateOf(node).checkVote().ifPresent(descriptions::add);
             }
         }
         isInspecting = false;
@@ -273,12 +273,9 @@ final class ActionRecorder implements RunRecorder {
 
     /** The result of a client stands for the reply that has brought it. */
     private static boolean showsArrival(List<Position.Effect> noted, MarkKind kindOfArrival) {
-        for (Position.Effect effect : noted) {
-            if (effect.kind() == MarkKind.RESULT || (effect.arrival() != null && effect.kind() == kindOfArrival)) {
-                return true;
-            }
-        }
-        return false;
+        return noted.stream()
+                .anyMatch(effect -> effect.kind() == MarkKind.RESULT
+                        || (effect.arrival() != null && effect.kind() == kindOfArrival));
     }
 
     /**
@@ -309,7 +306,7 @@ final class ActionRecorder implements RunRecorder {
     List<String> appliedBy(SimNode server) {
         return Lists.reverse(applied.getOrDefault(server, new TreeMap<>()).descendingMap().values().stream()
                 .limit(MAX_APPLIED)
-                .map(command -> state.nameOf(server, command))
+                .map(state.stateOf(server)::nameOf)
                 .toList());
     }
 

@@ -7,6 +7,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.raft.ProposalChecker;
@@ -83,22 +84,16 @@ final class Commands {
             case GET, PUT, APPEND, DELETE -> {
                 KvCommand command = storeCommand(line, words);
                 nodes.track(command);
-                await(
-                        node,
-                        (nodes.kind() == SystemKind.TRANSACTIONS ? "T" + ++callCount + ": " : "")
-                                + recorder.names().command(command),
-                        history.map(known -> known.recordCall(numberOf(node), command, simulation::nowMicros)));
-                submit(node, command.toByteString());
+                String number = nodes.kind() == SystemKind.TRANSACTIONS ? "T" + ++callCount + ": " : "";
+                var check = history.map(known -> known.recordCall(numberOf(node), command, simulation::nowMicros));
+                submit(node, ClientNode.EXECUTE, command, number, check);
             }
             case TXN -> transact(node, line, words);
             default -> {
                 ConfigCommand command =
                         configCommand(line, words.stream().map(Long::valueOf).toList());
-                await(
-                        node,
-                        recorder.names().command(command),
-                        history.map(known -> known.recordCall(node.toString(), command)));
-                submit(node, command.toByteString());
+                var check = history.map(known -> known.recordCall(node.toString(), command));
+                submit(node, ClientNode.EXECUTE, command, "", check);
             }
         }
     }
@@ -118,12 +113,8 @@ final class Commands {
         TxnRequest call = TxnMessages.run(transaction.operations()).toBuilder()
                 .setId(++callCount)
                 .build();
-        await(
-                client,
-                recorder.names().command(call),
-                history.map(known -> known.recordCall(numberOf(client), transaction, simulation::nowMicros)));
-        ByteString request = call.toByteString();
-        control.perform(() -> simulation.submit(client.address(), TransactionalClient.TASK, request, result -> {}));
+        var check = history.map(known -> known.recordCall(numberOf(client), transaction, simulation::nowMicros));
+        submit(client, TransactionalClient.TASK, call, "", check);
     }
 
     private void propose(SimNode server, ByteString command) {
@@ -176,8 +167,9 @@ final class Commands {
         return servers;
     }
 
-    private void await(SimNode client, String name, Optional<Consumer<Object>> check) {
-        String command = name + " → ";
+    /** Gives {@code request} to a client. Its name is shown after {@code prefix}, and {@code check} gets its result. */
+    private void submit(SimNode client, String task, Message request, String prefix, Optional<Consumer<Object>> check) {
+        String command = prefix + recorder.names().command(request) + " → ";
         List<String> commands = sent.get(client);
         commands.add(command + "…");
         recorder.awaitResult(client, result -> {
@@ -185,10 +177,7 @@ final class Commands {
             check.ifPresent(each -> each.accept(result));
             return commands.getLast();
         });
-    }
-
-    private void submit(SimNode node, ByteString command) {
-        control.perform(() -> simulation.submit(node.address(), ClientNode.EXECUTE, command, result -> {}));
+        control.perform(() -> simulation.submit(client.address(), task, request.toByteString(), result -> {}));
     }
 
     /** The last commands of a client, with their results. An ellipsis stands for the earlier ones. */

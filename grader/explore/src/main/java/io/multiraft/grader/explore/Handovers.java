@@ -22,7 +22,8 @@ final class Handovers {
      * may still wait for a bucket that has arrived. Among equal servers, one that runs and leads is chosen.
      */
     static List<Position.Handover> between(Collection<SimNode> nodes, LiveState state) {
-        Comparator<SimNode> byProgress = Comparator.comparingLong(state::lastAppliedBy)
+        Comparator<SimNode> byProgress = Comparator.comparingLong(
+                        (SimNode node) -> state.stateOf(node).lastApplied())
                 .thenComparing(SimNode::isUp)
                 .thenComparing(node -> "leader".equals(state.of(node).get("role")));
         Map<Long, SimNode> groups = new TreeMap<>();

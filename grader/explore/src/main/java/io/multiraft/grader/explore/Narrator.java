@@ -55,11 +55,7 @@ final class Narrator {
         if (namesMessage) {
             effects.add(arrival(event.message));
         }
-        for (Description change : event.changes.protocol()) {
-            if (MAIN_EFFECTS_OF_RAFT.contains(change.kind())) {
-                effects.add(change);
-            }
-        }
+        effects.addAll(changesOf(event, MAIN_EFFECTS_OF_RAFT));
         if (!repeatsAnotherServer(event)) {
             effects.addAll(applications(event, namesMessage));
         }
@@ -72,6 +68,12 @@ final class Narrator {
             effects.removeIf(change -> change.kind() == MarkKind.TERM); // the words of a vote name its term
         }
         return effects;
+    }
+
+    private static List<Description> changesOf(Handled event, Set<MarkKind> kinds) {
+        return event.changes.protocol().stream()
+                .filter(change -> kinds.contains(change.kind()))
+                .toList();
     }
 
     private static boolean hasChange(Handled event, MarkKind kind) {
@@ -91,17 +93,12 @@ final class Narrator {
         }
         String group = Nodes.groupOf(event.node.address());
         long before = appliedByGroup.getOrDefault(group, 0L);
-        return appliedByGroup.merge(group, state.lastAppliedBy(event.node), Math::max) == before;
+        return appliedByGroup.merge(group, state.stateOf(event.node).lastApplied(), Math::max) == before;
     }
 
     /** The entries that an event has applied, and what they have changed. */
     List<Description> applications(Handled event, boolean isCommandNamed) {
-        List<Description> effects = new ArrayList<>();
-        for (Description change : event.changes.protocol()) {
-            if (change.kind() == MarkKind.CONFIG) {
-                effects.add(change);
-            }
-        }
+        List<Description> effects = new ArrayList<>(changesOf(event, Set.of(MarkKind.CONFIG)));
         List<String> commands = appliedCommands(event);
         if (effects.isEmpty() && !isCommandNamed && !commands.isEmpty()) {
             effects.add(new Description(
@@ -120,8 +117,9 @@ final class Narrator {
     private List<String> appliedCommands(Handled event) {
         List<String> commands = new ArrayList<>();
         for (NodeEffect effect : event.effects) {
-            if (effect instanceof NodeEffect.Applied entry && !state.isNoOp(event.node, entry.command())) {
-                commands.add(state.nameOf(event.node, entry.command()));
+            if (effect instanceof NodeEffect.Applied entry
+                    && !state.stateOf(event.node).isNoOp(entry.command())) {
+                commands.add(state.stateOf(event.node).nameOf(entry.command()));
             }
         }
         return commands;

@@ -145,18 +145,10 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
     private static GradeReport.Test grade(Puzzle puzzle, Path file, PuzzleCode code, Player player) {
         List<String> missing = code.missingFiles(puzzle);
         if (!missing.isEmpty()) {
-            return result(
-                    puzzle,
-                    Status.NOT_STARTED,
-                    Text.of("explore.not-published", puzzle.name(), Text.list(missing)),
-                    Optional.empty());
+            return notStarted(puzzle, Text.of("explore.not-published", puzzle.name(), Text.list(missing)));
         } else if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.isSymbolicLink(file.getParent())) {
             // a link could lead to the answer of somebody else
-            return result(
-                    puzzle,
-                    Status.NOT_STARTED,
-                    Text.of("explore.no-answer", puzzle.name(), puzzle.answerPath()),
-                    Optional.empty());
+            return notStarted(puzzle, Text.of("explore.no-answer", puzzle.name(), puzzle.answerPath()));
         }
         try {
             Answer answer = Answer.of(puzzle, RunFile.read(file), code, player);
@@ -171,9 +163,13 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
         }
     }
 
-    private static GradeReport.Test result(Puzzle puzzle, Status status, Text reason, Optional<Position> run) {
+    private static GradeReport.Test notStarted(Puzzle puzzle, Text reason) {
         // like every task in a report, it begins with its step
-        Text message = status == Status.NOT_STARTED ? Text.of("explore.at", stepOf(labOf(puzzle)), reason) : reason;
+        Text message = Text.of("explore.at", stepOf(labOf(puzzle)), reason);
+        return result(puzzle, Status.NOT_STARTED, message, Optional.empty());
+    }
+
+    private static GradeReport.Test result(Puzzle puzzle, Status status, Text message, Optional<Position> run) {
         GradeReport.Test test = new GradeReport.Test(
                 TEST_PREFIX + puzzle.name(),
                 puzzle.name(),

@@ -5,7 +5,6 @@ import com.google.common.base.Ascii;
 import io.multiraft.grader.probe.ProbedMethod;
 import io.multiraft.grader.probe.SourceCode;
 import io.multiraft.grader.skeleton.Markers;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -82,13 +81,7 @@ final class Excerpt {
     List<Integer> withContinuations(BitSet lines) {
         addBeginnings(lines);
         addContinuations(lines);
-        List<Integer> numbers = new ArrayList<>();
-        for (int number : listed.source().keySet()) {
-            if (lines.get(number)) {
-                numbers.add(number);
-            }
-        }
-        return numbers;
+        return listed.source().keySet().stream().filter(lines::get).toList();
     }
 
     /** The first lines of a statement can lack instructions, as in {@code Session session =}. */

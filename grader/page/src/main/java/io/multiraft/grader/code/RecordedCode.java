@@ -2,7 +2,6 @@
 package io.multiraft.grader.code;
 
 import io.multiraft.grader.probe.MethodCall;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -15,13 +14,10 @@ import java.util.Objects;
 public record RecordedCode(List<MethodCall> calls, List<PendingNote> notes, List<String> remarks) {
     /** For null, the notes that belong to no call. */
     public List<PendingNote> notesOf(MethodCall call) {
-        List<PendingNote> own = new ArrayList<>();
-        for (PendingNote note : notes) {
-            if (Objects.equals(call, note.place() == null ? null : note.place().call())) {
-                own.add(note);
-            }
-        }
-        return own;
+        return notes.stream()
+                .filter(note -> Objects.equals(
+                        call, note.place() == null ? null : note.place().call()))
+                .toList();
     }
 
     /** {@code call}, and the calls that it has led to. */

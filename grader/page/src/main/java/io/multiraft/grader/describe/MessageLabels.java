@@ -62,7 +62,8 @@ public final class MessageLabels {
         }
     }
 
-    private Optional<com.google.protobuf.Message> contentOf(Message message) {
+    /** Empty for bytes that are no message of the labs. */
+    public Optional<com.google.protobuf.Message> contentOf(Message message) {
         return protocol.parse(message.method(), message.isReply(), message.payload());
     }
 

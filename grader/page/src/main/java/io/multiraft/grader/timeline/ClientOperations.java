@@ -277,13 +277,9 @@ final class ClientOperations {
         }
     }
 
-    boolean has(Object key) {
-        return positions.containsKey(key);
-    }
-
-    /** The operation that began with {@code key}. */
-    Operation get(Object key) {
-        return operations.get(positions.get(key));
+    /** The operation that began with {@code key}; empty if it is forgotten. */
+    Optional<Operation> find(Object key) {
+        return Optional.ofNullable(positions.get(key)).map(operations::get);
     }
 
     /** The last write to the key of {@code later} that had returned when it was called, without an error if possible. */

@@ -67,19 +67,10 @@ final class CodeRecorder {
     }
 
     /**
-     * Assigns to {@code event} the code that has run since the last one.
+     * Assigns to {@code event} the code of a {@linkplain #take recording}.
      *
      * @param before the rows of the fields before the event; none if they were not read
      */
-    void record(
-            Event event,
-            Map<String, String> before,
-            Variables after,
-            Function<Recording.Output, Optional<PendingNote>> describe) {
-        record(event, take(), before, after, describe);
-    }
-
-    /** The same for a recording that was already {@linkplain #take taken}. */
     void record(
             Event event,
             Recording recording,

@@ -84,14 +84,14 @@ final class DirectCallRecorder {
                     new TraceRecord(0, count, "-", "returns", call.result.get().toString()));
             readVariablesAndCode(call);
         } else {
-            code.record(call.event, Map.of(), Variables.read(List.of()), output -> Optional.empty());
+            code.record(call.event, code.take(), Map.of(), Variables.read(List.of()), output -> Optional.empty());
         }
     }
 
     private void readVariablesAndCode(Call call) {
         Variables after = readVariables.apply(Stream.ofNullable(call.target).toList());
         call.variables = after.rows();
-        code.record(call.event, call.variablesBefore, after, output -> Optional.empty());
+        code.record(call.event, code.take(), call.variablesBefore, after, output -> Optional.empty());
     }
 
     void printed(String line) {

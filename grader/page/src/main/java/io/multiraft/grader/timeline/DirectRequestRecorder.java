@@ -5,6 +5,7 @@ import com.google.common.collect.Streams;
 import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
+import io.multiraft.grader.timeline.Timeline.Operation;
 import io.multiraft.grader.timeline.Timeline.SentMessage;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.node.Address;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Draws the requests that a test passes to a node by calling a method, and their outcomes, as messages of clients. */
 final class DirectRequestRecorder {
@@ -111,23 +113,28 @@ final class DirectRequestRecorder {
     }
 
     /** The request that the first sentence of {@code facts} names. Later sentences only explain that one. */
-    Optional<Object> blamedIn(Text facts) {
-        return namedIn(facts.parts().findFirst().orElse(Text.EMPTY)).stream().findFirst();
+    Optional<Operation> blamedIn(Text facts) {
+        return idsIn(facts.parts().findFirst().orElse(Text.EMPTY)).findFirst().flatMap(operations::find);
     }
 
     /** The latest copy of a request that {@code facts} name. */
-    Optional<Object> latestCopyOfNamed(Text facts) {
-        Set<Text> named =
-                namedIn(facts).stream().map(id -> requests.get(id).command()).collect(Collectors.toSet());
+    Optional<Operation> latestCopyOfNamed(Text facts) {
+        Set<Text> named = idsIn(facts).map(id -> requests.get(id).command()).collect(Collectors.toSet());
         return Streams.findLast(requests.values().stream()
-                .filter(sent -> sent.command().parts().skip(1).anyMatch(named::contains))
-                .map(Sent::id));
+                        .filter(sent -> sent.command().parts().skip(1).anyMatch(named::contains))
+                        .map(Sent::id))
+                .flatMap(operations::find);
+    }
+
+    /** The requests that {@code facts} name. */
+    Stream<Operation> namedIn(Text facts) {
+        return idsIn(facts).flatMap(id -> operations.find(id).stream());
     }
 
     /** The ids of the requests that {@code facts} name, in this order. Of equal requests, it is the latest. */
-    List<Object> namedIn(Text facts) {
+    private Stream<Object> idsIn(Text facts) {
         Map<Text, Object> ids = new HashMap<>();
         requests.values().forEach(sent -> ids.put(sent.command(), sent.id()));
-        return facts.parts().map(ids::get).filter(Objects::nonNull).distinct().toList();
+        return facts.parts().map(ids::get).filter(Objects::nonNull).distinct();
     }
 }

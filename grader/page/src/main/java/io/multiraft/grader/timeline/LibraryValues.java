@@ -2,6 +2,8 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.ContiguousSet;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.GeneratedMessage;
 import com.google.protobuf.UnsafeByteOperations;
@@ -16,7 +18,6 @@ import java.lang.reflect.Field;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.AbstractList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -174,17 +175,10 @@ final class LibraryValues {
      */
     static Optional<Collection<?>> elements(Object value, Field field) {
         if (value.getClass().isArray()) {
-            return Optional.of(new AbstractList<Object>() {
-                @Override
-                public Object get(int index) {
-                    return Array.get(value, index);
-                }
-
-                @Override
-                public int size() {
-                    return Array.getLength(value);
-                }
-            });
+            List<Integer> indices =
+                    ContiguousSet.closedOpen(0, Array.getLength(value)).asList();
+            return Optional.of(
+                    Lists.transform(indices, index -> Array.get(value, index))); // a view: the array may be long
         } else if (CONTAINERS.contains(value.getClass())
                 || value instanceof EnumSet
                 || isSortedByLibrary(value, field)

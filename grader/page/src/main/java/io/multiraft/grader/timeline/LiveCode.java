@@ -117,7 +117,7 @@ public final class LiveCode implements RunRecorder {
         SimNode node = nodeInProgress;
         Event event = events.get(events.current());
         Variables fields = Variables.read(node.objectsUnderTest());
-        code.record(event, variables.latest(event.lane), fields, output -> outputs.of(node, output));
+        code.record(event, code.take(), variables.latest(event.lane), fields, output -> outputs.of(node, output));
         variables.record(event, fields.rows());
         nodeInProgress = null;
     }

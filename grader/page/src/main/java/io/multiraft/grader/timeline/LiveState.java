@@ -2,11 +2,8 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.collect.Lists;
-import com.google.protobuf.ByteString;
 import io.multiraft.grader.describe.Description;
-import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.RunNames;
-import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
@@ -14,7 +11,6 @@ import io.multiraft.shard.rpc.BucketState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** What the failure page knows about servers, for a run that is still going on. It keeps no events. */
 public final class LiveState {
@@ -28,7 +24,8 @@ public final class LiveState {
         this.names = names;
     }
 
-    private NodeState stateOf(SimNode node) {
+    /** What is known about {@code node}. */
+    public NodeState stateOf(SimNode node) {
         return nodes.computeIfAbsent(node, any -> new NodeState(node, names));
     }
 
@@ -52,33 +49,9 @@ public final class LiveState {
                 all.subList(ofProtocol, all.size()));
     }
 
-    /** Notes that a test plays the Raft of {@code node}. */
-    public void follow(SimNode node, Scripted.RaftLayer raft) {
-        stateOf(node).follow(raft);
-    }
-
     /** The role, the term, the log and so on, after the node's last event; nothing for a client. */
     public Map<String, Object> of(SimNode node) {
         return nodes.containsKey(node) ? nodes.get(node).current() : Map.of();
-    }
-
-    public long lastAppliedBy(SimNode node) {
-        return stateOf(node).lastApplied();
-    }
-
-    /** Names a command in the log of {@code node}. */
-    public String nameOf(SimNode node, ByteString command) {
-        return stateOf(node).nameOf(command);
-    }
-
-    /** Whether an entry in the log of {@code node} has no command. */
-    public boolean isNoOp(SimNode node, ByteString entry) {
-        return stateOf(node).isNoOp(entry);
-    }
-
-    /** Asks a copy of a restarted server of lab 1 whether it would vote again. If so, its vote is no longer shown. */
-    public Optional<Description> checkVote(SimNode node) {
-        return stateOf(node).checkVote().map(text -> new Description(MarkKind.TRUNCATE, text));
     }
 
     /** The buckets of a server of lab 4; none for other nodes. */

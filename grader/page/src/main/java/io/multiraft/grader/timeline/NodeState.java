@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.check.txn.TxnText;
+import io.multiraft.grader.describe.Description;
 import io.multiraft.grader.describe.Fact;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.MessageLabels;
@@ -47,7 +48,7 @@ import java.util.stream.Stream;
  * What is known about the state of a server: what it says itself ({@code status()}), and what its messages reveal.
  * This class also describes in words how each event changes that state.
  */
-final class NodeState {
+public final class NodeState {
     private static final int MAX_NAMED_ENTRIES = 3;
 
     private static final long NO_ID = -1;
@@ -90,7 +91,7 @@ final class NodeState {
         this.node = node;
     }
 
-    long lastApplied() {
+    public long lastApplied() {
         return status == null
                 ? scriptedRaft().map(ScriptedRaftState::lastApplied).orElse(0L)
                 : status.getLastApplied();
@@ -101,7 +102,7 @@ final class NodeState {
     }
 
     /** A test of lab 2 knows the commands in each entry; in lab 4, the code under test has encoded them. */
-    void follow(Scripted.RaftLayer raft) {
+    public void follow(Scripted.RaftLayer raft) {
         scriptedRaft = new ScriptedRaftState(
                 raft.current(),
                 entry -> shardStatus().isPresent()
@@ -179,11 +180,12 @@ final class NodeState {
     }
 
     /** Names a command in the log of this server. */
-    String nameOf(ByteString command) {
+    public String nameOf(ByteString command) {
         return names.entry(command, shardStatus().isPresent());
     }
 
-    boolean isNoOp(ByteString command) {
+    /** Whether an entry in the log of this server has no command. */
+    public boolean isNoOp(ByteString command) {
         return RunNames.isNoOp(command, shardStatus().isPresent());
     }
 
@@ -292,8 +294,8 @@ final class NodeState {
         isVoteCertain = candidate != null;
     }
 
-    /** See {@link LiveState#checkVote}. */
-    Optional<String> checkVote() {
+    /** Asks a copy of a restarted server of lab 1 whether it would vote again. If so, its vote is no longer shown. */
+    public Optional<Description> checkVote() {
         if (!hasKnownVote()) {
             return Optional.empty();
         }
@@ -314,7 +316,7 @@ final class NodeState {
         }
         String words = Text.format("page.forgets-vote", voteTerm, votedFor);
         vote(0, null);
-        return Optional.of(words);
+        return Optional.of(new Description(MarkKind.TRUNCATE, words));
     }
 
     private boolean copyGrants(RequestVoteRequest request) {
@@ -479,23 +481,11 @@ final class NodeState {
     private void describeLogChanges(Event event, StatusReply before) {
         long last = status.getLastIndex();
         if (event.kind == EventKind.START && last < lastIndexBeforeStart) {
-            event.markEntries(
-                    MarkKind.TRUNCATE,
-                    Text.format("page.loses-entries", entries(last + 1, lastIndexBeforeStart)),
-                    last + 1,
-                    lastIndexBeforeStart);
+            markRange(event, MarkKind.TRUNCATE, "page.loses-entries", last + 1, lastIndexBeforeStart);
         } else if (event.kind == EventKind.START && last > lastIndexBeforeStart && lastIndexBeforeStart > 0) {
-            event.markEntries(
-                    MarkKind.TRUNCATE,
-                    Text.format("page.regains-entries", entries(lastIndexBeforeStart + 1, last)),
-                    lastIndexBeforeStart + 1,
-                    last);
+            markRange(event, MarkKind.TRUNCATE, "page.regains-entries", lastIndexBeforeStart + 1, last);
         } else if (last < before.getLastIndex()) {
-            event.markEntries(
-                    MarkKind.TRUNCATE,
-                    Text.format("page.removes", entries(last + 1, before.getLastIndex())),
-                    last + 1,
-                    before.getLastIndex());
+            markRange(event, MarkKind.TRUNCATE, "page.removes", last + 1, before.getLastIndex());
         } else if (last > before.getLastIndex()
                 && event.marks.stream()
                         .noneMatch(mark -> mark.kind() == MarkKind.APPEND || mark.kind() == MarkKind.SNAPSHOT)
@@ -503,13 +493,14 @@ final class NodeState {
             if (status.getRole() == ServerRole.LEADER && log.termAt(last) == null) {
                 log.set(last, status.getTerm());
             }
-            event.markEntries(
-                    MarkKind.APPEND,
-                    Text.format("page.appends", entries(before.getLastIndex() + 1, last)),
-                    before.getLastIndex() + 1,
-                    last);
+            markRange(event, MarkKind.APPEND, "page.appends", before.getLastIndex() + 1, last);
         }
         log.limitTo(status.getFirstIndex(), last);
+    }
+
+    /** The message with this {@code key} names the entries. */
+    private static void markRange(Event event, MarkKind kind, String key, long first, long last) {
+        event.markEntries(kind, Text.format(key, entries(first, last)), first, last);
     }
 
     static String entries(long first, long last) {

@@ -49,31 +49,18 @@ final class OutputNotes {
         }
     }
 
+    /** Empty if the arrival of the request was not recorded. */
+    Optional<Message> requestOf(SimNode node, NodeEffect.Reply reply) {
+        return Optional.ofNullable(requests.get(new RequestKey(node.address(), reply.requestId())));
+    }
+
     /** Empty for an effect that only the grader sees. */
     Optional<PendingNote> of(SimNode node, Recording.Output output) {
         NodeEffect effect = output.effect();
         return switch (effect) {
-            case NodeEffect.Call call -> {
-                String method = call.method().substring(call.method().lastIndexOf('/') + 1);
-                yield note(
-                        output,
-                        Kind.MESSAGE,
-                        () -> Text.format(
-                                "code.sends",
-                                method,
-                                call.to(),
-                                content(call.method(), /* isReply= */ false, call.payload())));
-            }
-            case NodeEffect.Reply reply -> {
-                Message request = requests.get(new RequestKey(node.address(), reply.requestId()));
-                if (request == null) {
-                    yield Optional.empty();
-                }
-                yield note(
-                        output,
-                        Kind.MESSAGE,
-                        () -> Text.format("code.replies", request.from(), contentOfReply(request, reply.payload())));
-            }
+            case NodeEffect.Call call -> note(output, Kind.MESSAGE, () -> describe(call));
+            case NodeEffect.Reply reply ->
+                requestOf(node, reply).flatMap(request -> note(output, Kind.MESSAGE, () -> describe(reply, request)));
             case NodeEffect.Write write
             when !write.batch().operations().isEmpty() -> note(output, Kind.WRITE, () -> describe(write));
             case NodeEffect.SetTimer timer ->
@@ -115,6 +102,16 @@ final class OutputNotes {
                 ? call.payload()
                 : output.effect() instanceof NodeEffect.Reply reply ? reply.payload() : null;
         return Optional.of(new PendingNote(output.place(), kind, words, null, payload));
+    }
+
+    private String describe(NodeEffect.Call call) {
+        String method = call.method().substring(call.method().lastIndexOf('/') + 1);
+        return Text.format(
+                "code.sends", method, call.to(), content(call.method(), /* isReply= */ false, call.payload()));
+    }
+
+    private String describe(NodeEffect.Reply reply, Message request) {
+        return Text.format("code.replies", request.from(), contentOfReply(request, reply.payload()));
     }
 
     private String contentOfReply(Message request, ByteString payload) {

@@ -73,24 +73,18 @@ final class ScriptedRaftState {
                         Math.max(1, focus - WINDOW + 1), Math.min(lastIndex, focus + WINDOW))
                 .mapToObj(index -> entry(now, index))
                 .toList();
-        Map.of(
-                        "role",
-                        now.isLeader() ? "leader" : "follower",
-                        "currentTerm",
-                        Long.toString(now.term()),
-                        "commitIndex",
-                        now.commitIndex(),
-                        "lastApplied",
-                        now.lastApplied(),
-                        "lastIndex",
-                        lastIndex,
-                        "entries",
-                        entries)
-                .forEach((name, value) -> {
-                    if (!value.equals(reported.put(name, value))) {
-                        event.state.put(name, value);
-                    }
-                });
+        set(event, "role", now.isLeader() ? "leader" : "follower");
+        set(event, "currentTerm", Long.toString(now.term()));
+        set(event, "commitIndex", now.commitIndex());
+        set(event, "lastApplied", now.lastApplied());
+        set(event, "lastIndex", lastIndex);
+        set(event, "entries", entries);
+    }
+
+    private void set(Event event, String key, Object value) {
+        if (!value.equals(reported.put(key, value))) {
+            event.state.put(key, value);
+        }
     }
 
     private ShownEntry entry(Scripted.RaftState state, long index) {

@@ -134,10 +134,6 @@ final class SimulationRecorder implements RunRecorder {
         return events;
     }
 
-    int currentEvent() {
-        return events.current();
-    }
-
     private int lane(Address address) {
         return laneNumbers.computeIfAbsent(address, key -> laneNumbers.size());
     }
@@ -151,9 +147,6 @@ final class SimulationRecorder implements RunRecorder {
         outputs.beforeHandler(node, nodeEvent, message);
         if (message != null) {
             recordHandledMessage(lane, message);
-            if (nodeEvent instanceof NodeEvent.Request request) {
-                unsentMessages.expectReplyTo(lane, request.requestId(), message);
-            }
         } else if (nodeEvent instanceof NodeEvent.Start) {
             recordStart(lane, node);
         } else if (nodeEvent instanceof NodeEvent.TimerFired timer) {
@@ -198,8 +191,7 @@ final class SimulationRecorder implements RunRecorder {
     /** A reply is about the same as its request. */
     private void addSubjects(Event event, Message message) {
         if (!MessageLabels.isOfRaft(message) && !message.methodName().equals("Status")) {
-            protocol.parse(message.method(), message.isReply(), message.payload())
-                    .ifPresent(content -> subjects.add(event, content));
+            labels.contentOf(message).ifPresent(content -> subjects.add(event, content));
             if (message.isReply()) {
                 addSubjects(event, message.request());
             }
@@ -318,19 +310,17 @@ final class SimulationRecorder implements RunRecorder {
         } else if (effect instanceof NodeEffect.Call call) {
             unsentMessages.add(lane, node.incarnation(), eventIndex, call);
         } else if (effect instanceof NodeEffect.Reply reply) {
-            unsentMessages.add(lane, eventIndex, reply);
+            outputs.requestOf(node, reply).ifPresent(request -> unsentMessages.addReply(lane, eventIndex, request));
         } else if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent clientEvent) {
+            ClientEvent.Called call = clientEvent instanceof ClientEvent.Returned returned
+                    ? returned.call()
+                    : (ClientEvent.Called) clientEvent;
             event.mark(
                     clientEvent instanceof ClientEvent.Called ? MarkKind.CALL : MarkKind.RESULT,
                     names.describe(clientEvent));
             names.observe(node.address(), clientEvent);
             operations.observe(eventIndex, lane, clientEvent);
-            subjects.add(
-                    event,
-                    (clientEvent instanceof ClientEvent.Returned returned
-                                    ? returned.call()
-                                    : (ClientEvent.Called) clientEvent)
-                            .command());
+            subjects.add(event, call.command());
         }
     }
 
@@ -431,8 +421,7 @@ final class SimulationRecorder implements RunRecorder {
         sent.from = from;
         sent.payload = message.payload();
         sent.to = lane(message.to());
-        Optional<com.google.protobuf.Message> content =
-                protocol.parse(message.method(), message.isReply(), message.payload());
+        Optional<com.google.protobuf.Message> content = labels.contentOf(message);
         sent.text = protocol.message(message);
         sent.fields = content.map(known -> FieldText.fields(known, Language.current()))
                 .orElse(Map.of());
@@ -443,19 +432,17 @@ final class SimulationRecorder implements RunRecorder {
             bucketChanges.observe(events.current(), reply.getConfig());
         }
         if (isScripted) {
-            protocol.parse(message.method(), false, (message.isReply() ? message.request() : message).payload())
+            labels.contentOf(message.isReply() ? message.request() : message)
                     .flatMap(request -> content.flatMap(own -> scriptedLogs.observe(from, request, own)))
                     .ifPresent(log -> events.get(sent.sendingEventIndex).state.put("log", log));
         }
         if (isScripted && !message.isReply()) {
             content.ifPresent(request -> operations.observeRequest(sent.sendingEventIndex, from, request));
         }
-        if (content.orElse(null) instanceof KvReply reply && sent.sendingEventIndex != null) {
-            Optional<com.google.protobuf.Message> answered =
-                    protocol.parse(message.method(), false, message.request().payload());
-            if (answered.orElse(null) instanceof ShardRequest request) {
-                transactions.observe(sent.sendingEventIndex, request, reply);
-            }
+        if (sent.sendingEventIndex != null
+                && content.orElse(null) instanceof KvReply reply
+                && labels.contentOf(message.request()).orElse(null) instanceof ShardRequest request) {
+            transactions.observe(sent.sendingEventIndex, request, reply);
         }
         messages.add(message, sent);
         name(message, sent);
@@ -485,16 +472,11 @@ final class SimulationRecorder implements RunRecorder {
         int lane = lane(message.to());
         recordHandledMessage(lane, message);
         if (message.isReply()) {
-            Optional<com.google.protobuf.Message> request =
-                    protocol.parse(message.method(), false, message.request().payload());
-            Optional<com.google.protobuf.Message> reply = protocol.parse(message.method(), true, message.payload());
+            Optional<com.google.protobuf.Message> request = labels.contentOf(message.request());
+            Optional<com.google.protobuf.Message> reply = labels.contentOf(message);
             if (request.isPresent() && reply.isPresent()) {
-                operations.observeReply(
-                        events.current(),
-                        lane,
-                        request.get(),
-                        reply.get(),
-                        labels.of(message).words());
+                String words = labels.of(message).words();
+                operations.observeReply(events.current(), lane, request.get(), reply.get(), words);
             }
         }
     }
@@ -503,15 +485,19 @@ final class SimulationRecorder implements RunRecorder {
 
     @Override
     public void record(TraceRecord line) {
-        TraceLineKind kind = TraceLineKind.of(line);
-        if (kind != TraceLineKind.TEST_STEP) {
-            lastTracedNode = line.node();
+        if (line.kind().equals("step")) {
+            return; // onTestStep records it
         }
-        switch (kind) {
-            case PRINT -> recordPrint(line);
-            case CRASH -> recordCrash(line);
-            case OTHER -> recordFaultOrTracedEvent(line);
-            case TEST_STEP, HANDLER_ACTIVITY, INTERNAL_REPORT -> {} // recorded by other methods, or not shown
+        lastTracedNode = line.node();
+        switch (line.kind()) {
+            case "prints" -> recordPrint(line);
+            case "crashes" -> recordCrash(line);
+            // other methods get these as objects, with more details; the last two are the kinds of ClientEvent
+            case "boots", "handles", "sends", "receives", "writes", "applies", "Called", "Returned" -> {}
+            // these reports are meant for the oracles, and for the injection of faults
+            case "booted", "installed", "compacted", "readIndex", "open-snapshots" -> {}
+            case "state", "executed", "config-sample", "trigger" -> {}
+            default -> recordFaultOrTracedEvent(line); // nodes can trace kinds of their own
         }
     }
 
@@ -577,13 +563,9 @@ final class SimulationRecorder implements RunRecorder {
         events.markRepeatedApplications(lanes);
         events.markDeposedLeaders(lanes);
         if (thrown.orElse(null) instanceof NodeFailure failure) {
+            String words = Text.format("page.throws-exception", failure.thrown().description());
             events.lastOf(laneNumbers.get(failure.node()))
-                    .ifPresent(last -> events.get(last)
-                            .mark(
-                                    MarkKind.CRASH,
-                                    Text.format(
-                                            "page.throws-exception",
-                                            failure.thrown().description())));
+                    .ifPresent(last -> events.get(last).mark(MarkKind.CRASH, words));
         }
         messages.explainLosses(/* runHasFailed= */ thrown.isPresent());
         Optional<Integer> noticed =
@@ -665,22 +647,14 @@ final class SimulationRecorder implements RunRecorder {
             found.addAll(new ExplainingEvents(lanes, events.all(), messages.all(), finding)
                     .find(noticed, operations, numbered));
         }
-        List<Timeline.Operation> named = scriptedRequests.namedIn(finding.facts()).stream()
-                .filter(operations::has)
-                .map(operations::get)
-                .toList();
-        named.forEach(operation -> found.addAll(operation.callAndReturn()));
+        scriptedRequests.namedIn(finding.facts()).forEach(operation -> found.addAll(operation.callAndReturn()));
         blamed.ifPresent(wrong -> {
             operations.lastWriteBefore(wrong).ifPresent(write -> found.addAll(write.callAndReturn()));
             operations.blame(wrong, events.all());
             found.addAll(wrong.callAndReturn());
         });
         if (blamed.isEmpty() && !scriptedRequests.isEmpty()) { // the test has inspected the server after its last event
-            scriptedRequests
-                    .latestCopyOfNamed(finding.facts())
-                    .filter(operations::has)
-                    .map(operations::get)
-                    .ifPresent(copy -> found.add(copy.from()));
+            scriptedRequests.latestCopyOfNamed(finding.facts()).ifPresent(copy -> found.add(copy.from()));
             finding.valuesOf(Argument.Type.SERVER)
                     .findFirst()
                     .flatMap(server -> events.lastOf(laneNumbers.get(new Address(server.toString()))))
@@ -701,10 +675,7 @@ final class SimulationRecorder implements RunRecorder {
         }
         return scriptedRequests.isEmpty()
                 ? wrong.find(this::eventsWithNumber, simulation.eventCount(), /* isComplete= */ omission.isEmpty())
-                : scriptedRequests
-                        .blamedIn(finding.facts())
-                        .filter(operations::has)
-                        .map(operations::get);
+                : scriptedRequests.blamedIn(finding.facts());
     }
 
     private List<Integer> eventsWithNumber(long number) {

@@ -8,8 +8,6 @@ import io.multiraft.grader.files.SizeLimit;
 import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Language;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,12 +159,8 @@ public final class TimelinePage {
      * {@code dataFile}.
      */
     public static void writeFromData(Path file, Heading heading, Path dataFile) {
-        try {
-            write(file, heading, Files.readString(dataFile));
-            Files.delete(dataFile);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        write(file, heading, FileAccess.unchecked(() -> Files.readString(dataFile)));
+        FileAccess.runUnchecked(() -> Files.delete(dataFile));
     }
 
     private static void write(Path file, Heading heading, String timelineJson) {
@@ -205,13 +199,9 @@ public final class TimelinePage {
 
     /** Fills the template in a single pass, so that placeholders in the content are left alone. */
     private static String fill(String template, Map<String, String> content) {
-        StringBuilder page = new StringBuilder();
-        Matcher placeholder = PLACEHOLDER.matcher(template);
-        while (placeholder.find()) {
-            placeholder.appendReplacement(page, "");
-            page.append(content.get(placeholder.group(1)));
-        }
-        return placeholder.appendTail(page).toString();
+        return PLACEHOLDER
+                .matcher(template)
+                .replaceAll(found -> Matcher.quoteReplacement(String.valueOf(content.get(found.group(1)))));
     }
 
     /** JSON that can be embedded in an HTML page. */

@@ -198,9 +198,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         return analysis.analyzeCallWith(analyzer);
     }
 
-    private void analyze(SimNode node, List<NodeEffect> effects, Optional<Integer> position) {
+    private void inspect(Runnable inspection) {
         isInspecting = true;
-        analysis.afterHandler(node, effects, position);
+        inspection.run();
         isInspecting = false;
     }
 
@@ -255,9 +255,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
                     simulation.nowMicros(), simulation.eventCount(), "-", "omitted", remark.toString()));
             lastSimulation.beginOmission(remark);
         } else {
-            isInspecting = true;
-            lastSimulation.endOmission();
-            isInspecting = false;
+            inspect(lastSimulation::endOmission);
         }
     }
 
@@ -267,16 +265,13 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
             return;
         } else if (omitsHandler) {
             omitsHandler = false;
-            isInspecting = true;
-            lastSimulation.afterOmittedHandler(node, effects);
-            isInspecting = false;
-            analyze(node, effects, Optional.empty());
+            inspect(() -> lastSimulation.afterOmittedHandler(node, effects));
+            inspect(() -> analysis.afterHandler(node, effects, Optional.empty()));
             return;
         }
-        isInspecting = true;
-        lastSimulation.afterHandler(node, effects);
-        isInspecting = false;
-        analyze(node, effects, Optional.of(lastSimulation.currentEvent()));
+        inspect(() -> lastSimulation.afterHandler(node, effects));
+        inspect(() -> analysis.afterHandler(
+                node, effects, Optional.of(lastSimulation.events().current())));
         for (Text change : lastSimulation.takeBucketChanges()) {
             trace.record(new TraceRecord(
                     lastLine.timeMicros(), lastLine.event(), node.address().text(), "buckets", change.toString()));

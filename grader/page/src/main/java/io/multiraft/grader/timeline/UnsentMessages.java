@@ -7,7 +7,6 @@ import io.multiraft.node.port.NodeEffect;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,15 +29,8 @@ final class UnsentMessages {
     /** The unsent replies to each request. A request that was duplicated can have several replies. */
     private final IdentityHashMap<Message, Deque<UnsentMessage>> replies = new IdentityHashMap<>();
 
-    /** The requests that each node has received, by lane and request ID. */
-    private final Map<Integer, Map<Long, Message>> requests = new HashMap<>();
-
     UnsentMessages(EventList events) {
         this.events = events;
-    }
-
-    void expectReplyTo(int lane, long requestId, Message request) {
-        requests.computeIfAbsent(lane, key -> new HashMap<>()).put(requestId, request);
     }
 
     void add(int lane, int incarnation, int event, NodeEffect.Call call) {
@@ -48,13 +40,9 @@ final class UnsentMessages {
                 new UnsentMessage(lane, event, Text.format("page.request-to", name, call.to())));
     }
 
-    void add(int lane, int event, NodeEffect.Reply reply) {
-        Message request = requests.getOrDefault(lane, Map.of()).get(reply.requestId());
-        if (request != null) {
-            replies.computeIfAbsent(request, key -> new ArrayDeque<>())
-                    .add(new UnsentMessage(
-                            lane, event, Text.format("page.reply-to", request.methodName(), request.from())));
-        }
+    void addReply(int lane, int event, Message request) {
+        String text = Text.format("page.reply-to", request.methodName(), request.from());
+        replies.computeIfAbsent(request, key -> new ArrayDeque<>()).add(new UnsentMessage(lane, event, text));
     }
 
     /** Removes {@code message}, because it is being sent now. Returns the event in which it was produced. */
@@ -71,7 +59,6 @@ final class UnsentMessages {
 
     /** Removes the messages of a node that has crashed, and notes them in the events in which they were produced. */
     void discard(int lane) {
-        requests.remove(lane);
         discard(calls.values(), lane);
         replies.values().forEach(each -> discard(each, lane));
     }

@@ -135,12 +135,7 @@ public final class Variables {
 
     @SuppressWarnings("ReferenceEquality") // equals could be code under test
     boolean isPartOf(String row, Object object) {
-        for (Object part : partsOfRows.getOrDefault(row, List.of())) {
-            if (part == object) {
-                return true;
-            }
-        }
-        return false;
+        return partsOfRows.getOrDefault(row, List.of()).stream().anyMatch(part -> part == object);
     }
 
     boolean showsAllElements(String collection) {

@@ -58,16 +58,16 @@ class ServerFactsTest {
 
     @BeforeEach
     void sendAPut() {
-        send(PUT);
+        send(77, 3, PUT);
         update();
     }
 
-    private void send(KvCommand command) {
+    private void send(long clientId, long sequence, KvCommand command) {
         names.observe(
                 new Address("c1"),
                 KvRequest.newBuilder()
-                        .setClientId(77)
-                        .setSequence(3)
+                        .setClientId(clientId)
+                        .setSequence(sequence)
                         .setCommand(command)
                         .build());
     }
@@ -100,13 +100,7 @@ class ServerFactsTest {
 
     @Test
     void aClientThatHasRestartedDoesNotSeemToHaveTwoSessionsForOneId() {
-        names.observe(
-                new Address("c1"),
-                KvRequest.newBuilder()
-                        .setClientId(78)
-                        .setSequence(1)
-                        .setCommand(PUT)
-                        .build());
+        send(78, 1, PUT);
         store("sessions", "77", Keys.ofLong(3));
         store("sessions", "78", Keys.ofLong(1));
 
@@ -133,8 +127,8 @@ class ServerFactsTest {
     @Test
     void anEntryIsNamedByTheCommandsThatItContains() {
         KvCommand delete = KvCommands.command(Operation.DELETE, "y", "");
-        send(KvCommands.command(Operation.GET, "x", ""));
-        send(delete);
+        send(77, 3, KvCommands.command(Operation.GET, "x", ""));
+        send(77, 3, delete);
 
         assertThat(names.entry(Keys.ofLong(2).concat(delete.toByteString()).concat(PUT.toByteString()), false))
                 .isEqualTo("delete y, put x abc");

@@ -4,6 +4,7 @@ package io.multiraft.grader.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -43,12 +44,9 @@ class TimelineRecorderTest {
     }
 
     private static int indexOfMark(Timeline timeline, MarkKind kind) {
-        for (int i = 0; i < timeline.events().size(); i++) {
-            if (timeline.events().get(i).marks.stream().anyMatch(mark -> mark.kind() == kind)) {
-                return i;
-            }
-        }
-        throw new AssertionError("no event has the mark " + kind);
+        int index = Iterables.indexOf(timeline.events(), event -> event.hasMark(kind));
+        assertThat(index).as("the first event with the mark %s", kind).isNotNegative();
+        return index;
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.multiraft.grader.explore.session;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.patch.AbstractDelta;
-import com.google.common.collect.Lists;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.grading.Answer;
 import java.util.ArrayList;
@@ -21,23 +20,23 @@ public record Difference(int step, List<Row> faulty, List<Row> correct) {
 
     /** The first action in which they do different things. {@code answer} must count. */
     public static Difference of(Answer answer) {
-        List<List<String>> faulty = Lists.transform(answer.faulty().steps(), Position.Step::words);
-        List<List<String>> correct =
-                Lists.transform(answer.correct().orElseThrow().steps(), Position.Step::words);
+        Position faulty = answer.faulty();
+        Position correct = answer.correct().orElseThrow();
         int step = 0;
-        while (step < faulty.size() - 1 && faulty.get(step).equals(correct.get(step))) {
+        while (step < faulty.steps().size() - 1 && wordsOf(faulty, step).equals(wordsOf(correct, step))) {
             step++;
         }
         return in(answer, step);
     }
 
     static Difference in(Answer answer, int step) {
-        List<String> faulty =
-                step < 0 ? List.of() : answer.faulty().steps().get(step).words();
-        List<String> correct = step < 0
-                ? List.of()
-                : answer.correct().orElseThrow().steps().get(step).words();
+        List<String> faulty = wordsOf(answer.faulty(), step);
+        List<String> correct = wordsOf(answer.correct().orElseThrow(), step);
         return new Difference(step, rows(faulty, correct), rows(correct, faulty));
+    }
+
+    private static List<String> wordsOf(Position position, int step) {
+        return step < 0 ? List.of() : position.steps().get(step).words();
     }
 
     private static List<Row> rows(List<String> own, List<String> other) {
