@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Unites the facts of several folders. Where they contradict each other, those of the target stay. */
 public final class ResultMerge {
@@ -78,17 +79,28 @@ public final class ResultMerge {
             for (GradedAssignment lab : theirs.labs().values()) {
                 GradedAssignment own = united.lab(lab.name());
                 // class hunt restores the folders of the students from the keys
-                addMissingFiles(new MeetingKeys(lab).folder(), new MeetingKeys(own).folder());
+                Path keys = new MeetingKeys(own).folder();
+                Map<String, byte[]> theirKeys = FileAccess.readAll(new MeetingKeys(lab).folder());
+                FileAccess.writeAll(keys, Maps.filterKeys(theirKeys, name -> !Files.exists(keys.resolve(name))));
                 addSheets(lab.marks(), own.marks().folder());
-                addMissingFiles(lab.store().recordFolder(), own.store().recordFolder());
+                FileAccess.filesIn(lab.store().recordFolder()).stream()
+                        .filter(file -> file.getFileName().toString().matches("[\\w-]+\\.json"))
+                        .forEach(file ->
+                                addRecord(file, own.store().recordFolder().resolve(file.getFileName())));
                 target.write(own);
             }
         }
     }
 
-    /** Copies the files of {@code source}, unless the folder {@code own} has its own. */
-    private static void addMissingFiles(Path source, Path own) {
-        FileAccess.writeAll(own, Maps.filterKeys(FileAccess.readAll(source), name -> !Files.exists(own.resolve(name))));
+    /** Adds the students that the record {@code own} lacks. Cells of another column of a gradebook do not belong in it. */
+    private static void addRecord(Path source, Path own) {
+        JsonNode theirs = JsonFiles.read(source, JsonNode.class).orElseThrow();
+        JsonNode ours = JsonFiles.read(own, JsonNode.class).orElse(theirs);
+        if (ours.path("title").equals(theirs.path("title"))) {
+            String byStudent = ours.has("cells") ? "cells" : "grades";
+            theirs.path(byStudent).forEachEntry(ours.withObjectProperty(byStudent)::putIfAbsent);
+        }
+        JsonFiles.write(own, ours);
     }
 
     /** Copies each sheet that {@code folder} lacks, with another name if its own is taken. */

@@ -6,22 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.testing.SampleFiles;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The right attempt counts, whatever the order of the commands is. */
-class AttemptsTest {
+class AttemptsTest extends InstructorFixture {
     private static final String DEADLINE = "deadlines = { lab3 = '2027-03-01 23:59 UTC' }";
 
-    private Instructor you;
-
     @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void begin() {
         you.write("roster.csv", "ID,Name", "1001,Ada Voss", "1002,Ben Okoro");
     }
 

@@ -3,23 +3,18 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Later work never spoils work that was in time, and "in time" needs evidence. A late day costs 10%. */
-class CandidatesTest {
+class CandidatesTest extends InstructorFixture {
     private static final String RULES = "deadlines.lab3 = '2027-03-01 UTC'\nlate.percent-per-day = 10";
 
-    private Instructor you;
-
     @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void begin() {
         you.write("roster.csv", "ID,Name", "1001,Ada Voss");
         you.rules(RULES);
     }

@@ -4,23 +4,18 @@ package io.multiraft.grader.classroom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.submission.DownloadArchive;
-import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Grades and feedback return to Canvas, and nothing else changes there. */
-class CanvasTest {
+class CanvasTest extends InstructorFixture {
     private static final String TITLES = "Student,ID,SIS User ID,SIS Login ID,Section,";
     private static final String POSSIBLE = "    Points Possible,,,,,";
     private static final String ADA = "\"Voss, Ada\",1001,S7001,avoss,A,";
     private static final String BEN = "\"Okoro, Ben\",1002,S7002,bokoro,A,";
 
-    private Instructor you;
-
     @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void begin() {
         you.put("in/vossada_1001_50001_lab3.zip", 90);
     }
 

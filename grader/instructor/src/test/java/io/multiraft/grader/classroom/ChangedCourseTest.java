@@ -4,19 +4,15 @@ package io.multiraft.grader.classroom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.classroom.table.LabGrade;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class ChangedCourseTest {
+class ChangedCourseTest extends InstructorFixture {
     private static final String FIRST = "{ name = 'first', steps = ['1A'] }";
-    private Instructor you;
 
     @BeforeEach
-    void gradeWithABonus(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void gradeWithABonus() {
         you.earnsPercentage = true;
         course("{ name = 'first', steps = ['1A'], bonus = ['1B'] }", "");
         you.put("first", "in/ada", 100, 0);

@@ -15,30 +15,20 @@ import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.submission.DownloadArchive;
 import io.multiraft.grader.testing.SampleFiles;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The results folders of releases give the same tables, except where a grade was wrong, and can be continued. */
-class EarlierResultsTest {
-    private Instructor you;
-
-    @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
-    }
-
+class EarlierResultsTest extends InstructorFixture {
     private void open(String release) {
         DownloadArchive.unpack(SampleFiles.fixture(release + ".zip"), you.path(""));
     }
@@ -136,8 +126,7 @@ class EarlierResultsTest {
 
     @Test
     void thePuzzleTablesOf3f004ec4KeepTheirMeaning() {
-        open("3f004ec4");
-        Stream.of(Layer.values()).forEach(layer -> you.write(layer.module() + "/pom.xml"));
+        openWithCourse("3f004ec4");
 
         assertThat(Stream.of("lab1", "lab3", "all", "1P", "2P", "3P", "4P"))
                 .map(target -> PuzzleGrading.of(you.path(""), List.of(target)).maxPoints())
@@ -155,10 +144,6 @@ class EarlierResultsTest {
                         "Ada Voss, 3A: 21 -> 30 (extension until 2026-03-13 23:59)",
                         "Gil Hart, 3A: 0 -> open");
         assertThat(you.grades("3A")).isEqualTo("30,24,24,0,,");
-    }
-
-    private void openWithCourse() {
-        openWithCourse("a337116f");
     }
 
     private void openWithCourse(String release) {
@@ -192,7 +177,7 @@ class EarlierResultsTest {
     @Test
     @Tag("ci")
     void thePreparedMeetingsOfA337116fKeepTheirBugs() {
-        openWithCourse();
+        openWithCourse("a337116f");
         FileAccess.writeAll(
                 you.path("solutions/src/main"), SampleFiles.filesIn(SampleFiles.HOME.resolve("solutions/src/main")));
         assertThat(you.run("merge results"))
@@ -225,7 +210,7 @@ class EarlierResultsTest {
 
     @Test
     void aStudentsOpenHuntOfA337116fKeepsItsKey() {
-        openWithCourse();
+        openWithCourse("a337116f");
         HuntFolder hunt = new HuntFolder(you.path(".lab/hunts/3A-1"));
         PlantedBug bug = JsonFiles.read(you.path(".lab/hunts/3A-1.json"), PlantedBug.class)
                 .orElseThrow();
@@ -247,7 +232,7 @@ class EarlierResultsTest {
 
     @Test
     void aChangedCourseOutdatesTheResultsOfA337116f() {
-        openWithCourse();
+        openWithCourse("a337116f");
         you.course(FileAccess.read(you.path(Course.PATH)).replace("two-votes = 3", "two-votes = 4"));
 
         assertThat(you.run("table")).contains("two-votes has 4 bonus points instead of 3 bonus points");
@@ -256,7 +241,7 @@ class EarlierResultsTest {
     @ParameterizedTest
     @CsvSource({"1002, '', other code counts now", "1003, ' --seed 5 --change-settings', the seed has changed"})
     void aPrintedKeyOfA337116fIsNotReplacedSilently(String late, String options, String reason) {
-        openWithCourse();
+        openWithCourse("a337116f");
         List<String> printed = changedLines("keys/1002-first.html");
         you.put("config", "late/" + late, 10, 0);
 
@@ -272,7 +257,7 @@ class EarlierResultsTest {
 
     @Test
     void theBonusOfA337116fStaysWithinTheLimitsOfClassroom50() {
-        openWithCourse();
+        openWithCourse("a337116f");
         LabGrade grade = you.table().rows().get(0).grades().get("config");
         Map<String, String> environment = Map.of("CLASSROOM", "c", "SUBMISSION_TAG", "submit/a", "COMMIT_URL", "u");
 

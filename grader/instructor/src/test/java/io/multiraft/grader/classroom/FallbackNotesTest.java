@@ -4,18 +4,13 @@ package io.multiraft.grader.classroom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.text.Text;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class FallbackNotesTest {
-    private Instructor you;
-
+class FallbackNotesTest extends InstructorFixture {
     @BeforeEach
-    void handIn(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void handIn() {
         you.put("in/ada", 80);
     }
 

@@ -3,26 +3,21 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The grader finds the commits that count. The deadline is 8 March, and work may be three days late. */
 @Tag("ci")
-class GitRepositoriesTest {
+class GitRepositoriesTest extends InstructorFixture {
     private static final String RULES =
             "deadlines.lab3 = '2027-03-08 UTC'\nlate = { percent-per-day = 10, max-days = 3 }";
 
-    private Instructor you;
-
     @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void begin() {
         you.rules(RULES);
     }
 

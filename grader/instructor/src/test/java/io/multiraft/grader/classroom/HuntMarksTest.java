@@ -8,7 +8,6 @@ import io.multiraft.grader.submission.DownloadArchive;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.dhatim.fastexcel.VisibilityState;
@@ -16,63 +15,59 @@ import org.dhatim.fastexcel.Workbook;
 import org.dhatim.fastexcel.Worksheet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class HuntMarksTest {
+class HuntMarksTest extends InstructorFixture {
     private static final String SHEET = "results/lab3/hunt/marks.csv";
     private static final String TITLES = "student,finds,explains,repairs";
 
-    private Instructor instructor;
-
     @BeforeEach
-    void prepare(@TempDir Path folder) {
-        instructor = new Instructor(folder);
-        instructor.write("roster.csv", "ID,Name", "007,Ada", "008,Ben");
-        instructor.put("in/007", 80);
-        instructor.run("grade lab3 in --roster roster.csv");
-        assertThat(instructor.run("hunt lab3")).contains("007 Ada: the code passes no step", "008 Ben: nothing");
+    void prepare() {
+        you.write("roster.csv", "ID,Name", "007,Ada", "008,Ben");
+        you.put("in/007", 80);
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.run("hunt lab3")).contains("007 Ada: the code passes no step", "008 Ben: nothing");
     }
 
     private List<String> gradebook(String options) {
-        instructor.run("table --gradebook out.csv" + options);
-        return instructor.lines("out.csv");
+        you.run("table --gradebook out.csv" + options);
+        return you.lines("out.csv");
     }
 
     @Test
     void marksCountWithAWeightAndAnEmptyCellIsNotZero() {
-        instructor.write(SHEET, "\uFEFFStudent;repairs;explains;finds", "7;0;1,5;1,5", "8;2;;2");
+        you.write(SHEET, "\uFEFFStudent;repairs;explains;finds", "7;0;1,5;1,5", "8;2;;2");
         assertThat(gradebook("")).containsExactly("ID,Name,lab3,lab3-hunt,total", "007,Ada,80,3,80", "008,Ben,0,,0");
-        instructor.rules("weights = { lab3 = 2, lab3-hunt = 1 }");
+        you.rules("weights = { lab3 = 2, lab3-hunt = 1 }");
         assertThat(gradebook("")).contains("007,Ada,80,3,70", "008,Ben,0,,");
         assertThat(gradebook(" --lab lab3-hunt --out-of 20")).contains("007,Ada,10");
-        assertThat(instructor.run("explain Ada"))
+        assertThat(you.run("explain Ada"))
                 .contains("lab3-hunt: 3 of 6 points", "explains it 1.5", "lab3-hunt 50% with weight 1");
-        instructor.rules("[excused.lab3-hunt]", "Ben = 'ill'");
-        assertThat(instructor.grades("lab3-hunt")).isEqualTo("3,EX");
+        you.rules("[excused.lab3-hunt]", "Ben = 'ill'");
+        assertThat(you.grades("lab3-hunt")).isEqualTo("3,EX");
     }
 
     @Test
     void marksSurviveANewStudentAndAMerge() {
-        instructor.write(SHEET, TITLES + ",room", "007,2,2,1,B12");
-        instructor.run("hunt lab3");
-        assertThat(instructor.lines(SHEET)).containsExactly(TITLES + ",room", "007,2,2,1,B12");
-        assertThat(instructor.lines(SHEET.replace(".csv", "-2.csv"))).endsWith("008,Ben,,,,");
-        Map<String, String> before = instructor.files("results");
-        instructor.run("hunt lab3");
-        assertThat(instructor.files("results")).isEqualTo(before);
-        instructor.run("merge results --results all");
+        you.write(SHEET, TITLES + ",room", "007,2,2,1,B12");
+        you.run("hunt lab3");
+        assertThat(you.lines(SHEET)).containsExactly(TITLES + ",room", "007,2,2,1,B12");
+        assertThat(you.lines(SHEET.replace(".csv", "-2.csv"))).endsWith("008,Ben,,,,");
+        Map<String, String> before = you.files("results");
+        you.run("hunt lab3");
+        assertThat(you.files("results")).isEqualTo(before);
+        you.run("merge results --results all");
         assertThat(gradebook(" --results all")).contains("007,Ada,80,5,80");
     }
 
     @Test
     void anotherSheetWithOtherMarksLeavesTheGradeOpen() {
-        instructor.write(SHEET, TITLES, "007,2,2,2");
-        instructor.write("results/lab3/hunt/backup.csv", TITLES, "007,0,0,0");
+        you.write(SHEET, TITLES, "007,2,2,2");
+        you.write("results/lab3/hunt/backup.csv", TITLES, "007,0,0,0");
 
-        assertThat(instructor.run("table")).contains("have different marks for 007");
-        assertThat(instructor.grades("lab3-hunt")).isEqualTo(",");
+        assertThat(you.run("table")).contains("have different marks for 007");
+        assertThat(you.grades("lab3-hunt")).isEqualTo(",");
     }
 
     @ParameterizedTest
@@ -83,20 +78,20 @@ class HuntMarksTest {
             009,0,0,0   | 0 | there is no student "009"
             """)
     void aMistakeInASheetIsNamedAndStopsNoGrading(String row, int exitCode, String message) {
-        instructor.write(SHEET, TITLES, "007,2,2,2");
-        instructor.write(SHEET.replace(".csv", "-2.csv"), TITLES, row);
-        assertThat(instructor.run(exitCode, "table")).contains(message);
-        instructor.run("grade lab3 in");
+        you.write(SHEET, TITLES, "007,2,2,2");
+        you.write(SHEET.replace(".csv", "-2.csv"), TITLES, row);
+        assertThat(you.run(exitCode, "table")).contains(message);
+        you.run("grade lab3 in");
     }
 
     @Test
     void theWeightMakesAHuntExistAndASheetCountsUnderAnyName() {
-        FileAccess.deleteFolder(instructor.path("results/lab3/hunt"));
-        instructor.rules("weights = { lab3 = 1, lab3-hunt = 1 }");
-        assertThat(instructor.run("table")).contains("lab3-hunt has a weight, but no sheet");
+        FileAccess.deleteFolder(you.path("results/lab3/hunt"));
+        you.rules("weights = { lab3 = 1, lab3-hunt = 1 }");
+        assertThat(you.run("table")).contains("lab3-hunt has a weight, but no sheet");
         assertThat(gradebook("")).contains("007,Ada,80,,");
 
-        instructor.write("results/lab3/hunt/monday.CSV", TITLES, "007,2,2,2");
+        you.write("results/lab3/hunt/monday.CSV", TITLES, "007,2,2,2");
         assertThat(gradebook("")).contains("007,Ada,80,6,90");
     }
 
@@ -112,17 +107,16 @@ class HuntMarksTest {
             marks-2.csv         | TITLES,remark/7,2,2,2,good | repairs it 2, good
             """)
     void whatDoesNotCountIsRemarkedUpon(String file, String lines, String note) {
-        instructor.write(SHEET, TITLES, "007,2,2,2");
-        instructor.write(
-                "results/lab3/hunt/" + file, lines.replace("TITLES", TITLES).replace('/', '\n'));
+        you.write(SHEET, TITLES, "007,2,2,2");
+        you.write("results/lab3/hunt/" + file, lines.replace("TITLES", TITLES).replace('/', '\n'));
 
-        assertThat(instructor.run("table")).contains(note);
-        assertThat(instructor.grades("lab3-hunt")).isEqualTo("6,");
+        assertThat(you.run("table")).contains(note);
+        assertThat(you.grades("lab3-hunt")).isEqualTo("6,");
     }
 
     @Test
     void otherTabsOfAWorkbookAreNamedAndStopNothing() throws IOException {
-        try (OutputStream file = Files.newOutputStream(instructor.path("results/lab3/hunt/marks.xlsx"));
+        try (OutputStream file = Files.newOutputStream(you.path("results/lab3/hunt/marks.xlsx"));
                 Workbook book = new Workbook(file, "test", "1.0")) {
             book.newWorksheet("Rooms").value(0, 0, "B12");
             Worksheet marks = book.newWorksheet("Marks");
@@ -134,20 +128,20 @@ class HuntMarksTest {
             book.newWorksheet("Monday").setVisibilityState(VisibilityState.HIDDEN);
         }
 
-        assertThat(instructor.run("table")).contains("the tab Rooms is not read", "the tab Monday is not read");
-        assertThat(instructor.grades("lab3-hunt")).isEqualTo("3,");
+        assertThat(you.run("table")).contains("the tab Rooms is not read", "the tab Monday is not read");
+        assertThat(you.grades("lab3-hunt")).isEqualTo("3,");
     }
 
     @Test
     void marksReachTheFeedbackAndTheExports() {
-        instructor.put("canvas/ada_007_5001_lab3", 80);
-        instructor.run("grade lab3 canvas");
-        instructor.write(SHEET, TITLES + ",remark", "007,2,1.5,1,read the rule again");
+        you.put("canvas/ada_007_5001_lab3", 80);
+        you.run("grade lab3 canvas");
+        you.write(SHEET, TITLES + ",remark", "007,2,1.5,1,read the rule again");
 
         for (String name : List.of("lab3", "lab3-hunt")) {
-            instructor.run("feedback --to pages.zip --lab " + name);
-            DownloadArchive.unpack(instructor.path("pages.zip"), instructor.path(name));
-            assertThat(instructor.files(name).toString()).contains("lab3-hunt: 4.5 of 6 points", "read the rule again");
+            you.run("feedback --to pages.zip --lab " + name);
+            DownloadArchive.unpack(you.path("pages.zip"), you.path(name));
+            assertThat(you.files(name).toString()).contains("lab3-hunt: 4.5 of 6 points", "read the rule again");
         }
         Map.of(
                         "gradescope",
@@ -159,9 +153,8 @@ class HuntMarksTest {
                         "junit",
                         "1.5 of 2")
                 .forEach((format, points) -> {
-                    instructor.run("export --format " + format);
-                    assertThat(instructor
-                                    .files("results/exports/" + format + "/lab3-hunt")
+                    you.run("export --format " + format);
+                    assertThat(you.files("results/exports/" + format + "/lab3-hunt")
                                     .values())
                             .singleElement()
                             .asString()
@@ -171,15 +164,14 @@ class HuntMarksTest {
 
     @Test
     void nextYearsClassIsToldToBeginANewFolder() {
-        instructor.write(SHEET, TITLES, "007,2,2,2");
-        instructor.write("roster.csv", "ID,Name", "007,Ada", "201,Dov", "202,Eva");
-        instructor.put("next/201", 50);
+        you.write(SHEET, TITLES, "007,2,2,2");
+        you.write("roster.csv", "ID,Name", "007,Ada", "201,Dov", "202,Eva");
+        you.put("next/201", 50);
         String command = "grade lab3 next --roster roster.csv --seed 2";
 
-        assertThat(instructor.run(2, command)).contains("to begin a new class");
-        assertThat(instructor.run(2, command + " --change-settings"))
-                .contains("2 new students", "to begin a new class");
-        instructor.run(command + " --change-settings --same-class");
-        assertThat(instructor.run("explain 007")).contains("the marks of 007 still count, but may be outdated");
+        assertThat(you.run(2, command)).contains("to begin a new class");
+        assertThat(you.run(2, command + " --change-settings")).contains("2 new students", "to begin a new class");
+        you.run(command + " --change-settings --same-class");
+        assertThat(you.run("explain 007")).contains("the marks of 007 still count, but may be outdated");
     }
 }

@@ -4,24 +4,19 @@ package io.multiraft.grader.classroom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.submission.DownloadArchive;
-import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moodle's grading worksheet gives the times, and takes the grades, in any language. */
-class MoodleTest {
+class MoodleTest extends InstructorFixture {
     private static final String RETURNED = "Identifier,Full name,Email address,Grade,Last modified (grade)";
     private static final String UPLOAD = "/Ada Voss_71_assignsubmission_file";
     private static final String RULES = "deadlines.lab3 = '2027-03-01 20:00 UTC'\nlate.percent-per-day = 10";
 
-    private Instructor you;
-
     @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void begin() {
         you.put("in" + UPLOAD, 100);
         worksheet(71, "Wednesday, 3 March 2027, 7:15 PM");
     }

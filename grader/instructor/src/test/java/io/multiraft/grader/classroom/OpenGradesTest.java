@@ -5,25 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.files.FileAccess;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is unknown is open: neither zero nor full marks. */
-class OpenGradesTest {
+class OpenGradesTest extends InstructorFixture {
     private static final String LATE = "deadlines.lab3 = '2027-03-01 20:00 UTC'\nlate.percent-per-day = 10";
     private static final String IN_MOODLE = "Ada Voss_71_assignsubmission_file";
 
-    private Instructor you;
-
     @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void begin() {
         you.write("roster.csv", "ID,Name", "1001,Ada Voss");
     }
 
@@ -143,25 +138,16 @@ class OpenGradesTest {
         assertThat(you.grades("lab3")).isEqualTo(grade);
     }
 
-    @Test
-    void theInstructorDecidesAboutADraft() {
+    @ParameterizedTest
+    @CsvSource({"1001, 80", "nobody, 0"})
+    void theInstructorDecidesAboutADraft(String owner, String grade) {
         worksheet("Draft (not submitted)", "Monday, 1 March 2027, 6:00 PM");
         you.put("in/" + IN_MOODLE, 80);
         you.run("grade lab3 in --roster roster.csv");
 
         assertOpen("count the draft with --assign");
-        you.run("grade lab3 in --assign " + IN_MOODLE.replace(' ', '+') + "=1001");
-        assertThat(you.grades("lab3")).isEqualTo("80");
-    }
-
-    @Test
-    void aDraftThatIsLeftOutGetsNoPoints() {
-        worksheet("Draft (not submitted)", "Monday, 1 March 2027, 6:00 PM");
-        you.put("in/" + IN_MOODLE, 80);
-        you.run("grade lab3 in --roster roster.csv");
-
-        you.run("grade lab3 in --assign " + IN_MOODLE.replace(' ', '+') + "=nobody");
-        assertThat(you.grades("lab3")).isEqualTo("0");
+        you.run("grade lab3 in --assign " + IN_MOODLE.replace(' ', '+') + "=" + owner);
+        assertThat(you.grades("lab3")).isEqualTo(grade);
     }
 
     @Test

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import static io.multiraft.grader.classroom.SemesterModel.STUDENTS;
+import static io.multiraft.grader.classroom.SemesterModel.WITHOUT_TIMES;
+import static io.multiraft.grader.classroom.SemesterModel.WITH_GIT;
+import static io.multiraft.grader.classroom.SemesterModel.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ArrayListMultimap;
@@ -9,6 +13,8 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.SemesterModel.Lab;
+import io.multiraft.grader.classroom.SemesterModel.Upload;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.table.GradeRecord;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
@@ -50,7 +56,7 @@ final class RandomSemester {
     /** The two assignments that are graded, the earlier one first. */
     private final List<String> names;
 
-    private final Map<String, List<SemesterModel.Upload>> downloads = new HashMap<>();
+    private final Map<String, List<Upload>> downloads = new HashMap<>();
     private final List<Integer> unusedCode =
             new ArrayList<>(IntStream.rangeClosed(0, 100).boxed().toList());
     private final List<Integer> unusedKinds = new ArrayList<>();
@@ -59,7 +65,7 @@ final class RandomSemester {
     private final ReturnedSemester returned;
 
     /** The commits of each assignment, the oldest first. */
-    private final ListMultimap<String, SemesterModel.Upload> commits = ArrayListMultimap.create();
+    private final ListMultimap<String, Upload> commits = ArrayListMultimap.create();
 
     RandomSemester(Path folder, long seed) {
         you = new Instructor(folder);
@@ -83,10 +89,10 @@ final class RandomSemester {
                 "late = { percent-per-day = 10, free-days = 1, max-days = 3 }"));
         StringBuilder corrections = new StringBuilder(oneMore);
         model.labs.forEach((name, lab) -> {
-            lab.enteredDays.forEach((upload, days) -> lines.add("days-late.%s.%s.%d = %d"
-                    .formatted(name, SemesterModel.id(upload.student()), 5000 + upload.minute(), days)));
+            lab.enteredDays.forEach((upload, days) -> lines.add(
+                    "days-late.%s.%s.%d = %d".formatted(name, id(upload.student()), 5000 + upload.minute(), days)));
             lab.extensions.forEach((student, day) -> lines.add("extensions.%s.%s = '2027-03-0%d 10:%d UTC'"
-                    .formatted(name, SemesterModel.id(student), 1 + day, SemesterModel.LAST_MINUTE_OF_EXTENSION)));
+                    .formatted(name, id(student), 1 + day, SemesterModel.LAST_MINUTE_OF_EXTENSION)));
             lab.percents.forEach(
                     (student, percent) -> corrections.append(correction(name, student, "percent = " + percent)));
         });
@@ -94,8 +100,7 @@ final class RandomSemester {
     }
 
     private static String correction(String lab, int student, String amount) {
-        return "{ student = " + SemesterModel.id(student) + ", assignment = '" + lab + "', " + amount
-                + ", why = 'appeal' },";
+        return "{ student = " + id(student) + ", assignment = '" + lab + "', " + amount + ", why = 'appeal' },";
     }
 
     private Map<String, Integer> drawCourse() {
@@ -109,7 +114,7 @@ final class RandomSemester {
     /** Ends the semester: completes the gradings, and compares the maxima of the results with those of the course. */
     void end() {
         for (String lab : names) {
-            String command = grade(lab);
+            String command = gradeAndAccept(lab);
             enterAllDays(model.labs.get(lab));
             writeRules("");
             complete(lab, command);
@@ -130,9 +135,8 @@ final class RandomSemester {
         }
     }
 
-    private static void enterAllDays(SemesterModel.Lab lab) {
-        lab.candidates(SemesterModel.WITHOUT_TIMES)
-                .forEach(upload -> lab.enteredDays.putIfAbsent(upload, upload.minute() % 5));
+    private static void enterAllDays(Lab lab) {
+        lab.candidates(WITHOUT_TIMES).forEach(upload -> lab.enteredDays.putIfAbsent(upload, upload.minute() % 5));
     }
 
     /** Installs a stricter grader, and grades a known download of each assignment again. No stored grade may change. */
@@ -169,8 +173,8 @@ final class RandomSemester {
         Map<String, String> untouched = factsAndResults(other);
         int kind = model.labs.containsKey(lab) ? nextKind() : random.nextInt(4);
         switch (kind) {
-            case 0, 1 -> complete(lab, grade(lab));
-            case 2 -> complete(lab, grade(lab) + " --part " + (1 + random.nextInt(2)) + "/2");
+            case 0, 1 -> complete(lab, gradeAndAccept(lab));
+            case 2 -> complete(lab, gradeAndAccept(lab) + " --part " + (1 + random.nextInt(2)) + "/2");
             case 3 -> interrupt(lab);
             case 4 -> merge(lab);
             case 5, 6 -> regrade(lab);
@@ -202,23 +206,23 @@ final class RandomSemester {
         return Maps.filterKeys(you.files(folder), name -> name.matches("facts.json|(code|graded)/.*"));
     }
 
-    private String grade(String name) {
-        return grade(name, /* mayChangeSettings= */ true) + ACCEPT;
+    private String gradeAndAccept(String name) {
+        return grade(name) + ACCEPT;
     }
 
-    private String grade(String name, boolean mayChangeSettings) {
-        SemesterModel.Lab lab = model.labs.computeIfAbsent(name, any -> new SemesterModel.Lab());
+    private String grade(String name) {
+        Lab lab = model.labs.computeIfAbsent(name, any -> new Lab());
         lab.outOf = maxima.get(name) > 0 ? maxima.get(name) : bonuses.get(name);
         lab.allPoints = maxima.get(name) + bonuses.getOrDefault(name, 0);
         String command = "grade " + name + " " + download(name);
         if (lab.teams == null || random.nextInt(3) == 0) {
-            lab.teams = IntStream.range(0, SemesterModel.STUDENTS)
-                    .mapToObj(student -> student >= SemesterModel.WITH_GIT ? student : random.nextInt(2))
+            lab.teams = IntStream.range(0, STUDENTS)
+                    .mapToObj(student -> student >= WITH_GIT ? student : random.nextInt(2))
                     .toList();
             writeRoster(lab);
             command += " --roster roster.csv --teams Team";
         }
-        if (lab.seed == 0 || (mayChangeSettings && random.nextInt(3) == 0)) {
+        if (lab.seed == 0 || random.nextInt(3) == 0) {
             lab.seed = 1 + 20 * random.nextInt(3);
             command += " --change-settings --seed " + lab.seed;
         }
@@ -228,7 +232,7 @@ final class RandomSemester {
 
     /** An import without consent stores everything, so accepting its changes grades nothing. */
     private void gradeUnasked(String lab) {
-        complete(lab, grade(lab, /* mayChangeSettings= */ true));
+        complete(lab, grade(lab));
         if (random.nextBoolean()) {
             enter(lab, "table" + ACCEPT);
         }
@@ -237,9 +241,9 @@ final class RandomSemester {
     /** Adds commits, of which some begin a new late day. */
     private String commitAndGrade(String lab) {
         for (int i = random.nextInt(3); i >= 0; i--) {
-            SemesterModel.Upload last = Iterables.getLast(commits.get(lab), new SemesterModel.Upload(0, 0, 0, 0));
-            SemesterModel.Upload next = new SemesterModel.Upload(
-                    SemesterModel.WITH_GIT,
+            Upload last = Iterables.getLast(commits.get(lab), new Upload(0, 0, 0, 0));
+            Upload next = new Upload(
+                    WITH_GIT,
                     last.daysLate() + random.nextInt(2),
                     last.minute() + 1 + random.nextInt(2),
                     unusedCode.remove(0));
@@ -254,11 +258,11 @@ final class RandomSemester {
     }
 
     private static String repositoryOf(String lab) {
-        return "repositories-" + lab + "/labs-" + SemesterModel.id(SemesterModel.WITH_GIT);
+        return "repositories-" + lab + "/labs-" + id(WITH_GIT);
     }
 
     private String gradeRepository(String name) {
-        SemesterModel.Lab lab = model.labs.get(name);
+        Lab lab = model.labs.get(name);
         lab.uploads.addAll(commits.get(name));
         lab.useGrader(you.strictness, false);
         return "grade " + name + (commits.containsKey(name) ? " repositories-" + name : "");
@@ -266,14 +270,14 @@ final class RandomSemester {
 
     /** In the first assignment, whose free days are always the same, an extension lowers no grade. */
     private void extend(String lab) {
-        int student = random.nextInt(SemesterModel.WITHOUT_TIMES);
+        int student = random.nextInt(WITHOUT_TIMES);
         complete(lab, gradeRepository(lab));
-        String before = computedCells().get(SemesterModel.id(student) + ", " + lab);
+        String before = computedCells().get(id(student) + ", " + lab);
         model.labs.get(lab).extensions.merge(student, 1 + random.nextInt(2), (old, more) -> Math.min(5, old + more));
         changeRules();
         complete(lab, gradeRepository(lab));
         if (lab.equals(model.labs.firstKey()) && !model.labs.get(lab).percents.containsKey(student)) {
-            assertThat(Double.valueOf(computedCells().get(SemesterModel.id(student) + ", " + lab)))
+            assertThat(Double.valueOf(computedCells().get(id(student) + ", " + lab)))
                     .as("%s", log)
                     .isGreaterThanOrEqualTo(Double.valueOf(before));
         }
@@ -297,18 +301,18 @@ final class RandomSemester {
 
     private void gradeOnSlowMachine(String lab) {
         you.failure = random.nextBoolean() ? Status.TIMED_OUT : Status.ERROR;
-        enter(lab, grade(lab));
+        enter(lab, gradeAndAccept(lab));
         you.failure = null;
     }
 
     /** Enters the late days that the platform does not tell, or sets a grade. */
     private void decide(String lab) {
-        int student = random.nextInt(SemesterModel.STUDENTS);
-        if (student == SemesterModel.WITHOUT_TIMES) {
+        int student = random.nextInt(STUDENTS);
+        if (student == WITHOUT_TIMES) {
             enterAllDays(model.labs.get(lab));
         } else {
             model.labs.get(lab).percents.put(student, random.nextInt(101));
-            returned.allow(SemesterModel.id(student), lab);
+            returned.allow(id(student), lab);
         }
         changeRules();
     }
@@ -321,7 +325,7 @@ final class RandomSemester {
 
     /** A correction in points stops each command that would replace its result. The instructor then removes it. */
     private void correctInPoints(String lab) {
-        int student = random.nextInt(SemesterModel.STUDENTS);
+        int student = random.nextInt(STUDENTS);
         Standing standing = you.table().rows().get(student).standings().get(lab);
         if (standing.choice() == null
                 || standing.computed().isOpen()
@@ -330,22 +334,22 @@ final class RandomSemester {
                 || standing.choice().needsGrading()) {
             return;
         }
-        returned.allow(SemesterModel.id(student), lab);
+        returned.allow(id(student), lab);
         writeRules(correction(lab, student, "points = 25"));
         for (String command : List.of(
-                "regrade " + SemesterModel.id(student) + " --why appeal --lab " + lab,
+                "regrade " + id(student) + " --why appeal --lab " + lab,
                 "grade " + lab + " --change-settings --seed 7")) {
             assertThat(you.run(2, command)).contains("a correction in points");
         }
         changeRules();
     }
 
-    private void writeRoster(SemesterModel.Lab lab) {
+    private void writeRoster(Lab lab) {
         you.write(
                 "roster.csv",
                 "ID,Team",
-                IntStream.range(0, SemesterModel.STUDENTS)
-                        .mapToObj(student -> SemesterModel.id(student) + ",T" + lab.teams.get(student))
+                IntStream.range(0, STUDENTS)
+                        .mapToObj(student -> id(student) + ",T" + lab.teams.get(student))
                         .collect(Collectors.joining("\n")));
     }
 
@@ -353,45 +357,45 @@ final class RandomSemester {
     private String download(String lab) {
         String name = lab + "-" + random.nextInt(4);
         if (!downloads.containsKey(name)) {
-            List<SemesterModel.Upload> uploads =
-                    new ArrayList<>(downloads.getOrDefault(lab + "-" + random.nextInt(4), List.of()));
+            List<Upload> uploads = new ArrayList<>(downloads.getOrDefault(lab + "-" + random.nextInt(4), List.of()));
             uploads.removeIf(upload -> random.nextBoolean());
             for (int i = random.nextInt(3); i >= 0; i--) {
                 int code = unusedCode.remove(0);
-                int student = random.nextInt(SemesterModel.STUDENTS - 1);
-                student += student == SemesterModel.WITH_GIT ? 1 : 0;
-                int daysLate = student == SemesterModel.WITHOUT_TIMES ? 0 : random.nextInt(6);
-                uploads.add(new SemesterModel.Upload(student, daysLate, code * 37 % 101, code));
+                int student = random.nextInt(STUDENTS - 1);
+                student += student == WITH_GIT ? 1 : 0;
+                int daysLate = student == WITHOUT_TIMES ? 0 : random.nextInt(6);
+                uploads.add(new Upload(student, daysLate, code * 37 % 101, code));
             }
-            uploads.forEach(upload -> you.put(
-                    lab,
-                    upload.student() == SemesterModel.WITHOUT_TIMES
-                            ? name + "/user-" + SemesterModel.id(upload.student()) + "_LATE_"
-                                    + SemesterModel.id(upload.student()) + "_" + (5000 + upload.minute()) + "_a"
-                            : String.format(
-                                    Locale.ROOT,
-                                    "%s/L_%s_attempt_2027-03-%02d-%02d-%02d-00_a",
-                                    name,
-                                    SemesterModel.id(upload.student()),
-                                    1 + upload.daysLate(),
-                                    10 + upload.minute() / 60,
-                                    upload.minute() % 60),
-                    upload.code(),
-                    random.nextInt(3)));
+            uploads.forEach(upload -> you.put(lab, name + "/" + fileName(upload), upload.code(), random.nextInt(3)));
             downloads.put(name, uploads);
         }
         model.labs.get(lab).uploads.addAll(downloads.get(name));
         return name;
     }
 
+    /** The name that Canvas gives an upload has no time, and that of Blackboard has one. */
+    private static String fileName(Upload upload) {
+        String student = id(upload.student());
+        int minute = upload.minute();
+        return upload.student() == WITHOUT_TIMES
+                ? "user-" + student + "_LATE_" + student + "_" + (5000 + minute) + "_a"
+                : String.format(
+                        Locale.ROOT,
+                        "L_%s_attempt_2027-03-%02d-%02d-%02d-00_a",
+                        student,
+                        1 + upload.daysLate(),
+                        10 + minute / 60,
+                        minute % 60);
+    }
+
     private void interrupt(String lab) {
         you.gradingsLeft = random.nextInt(2);
-        enter(lab, grade(lab));
+        enter(lab, gradeAndAccept(lab));
         you.gradingsLeft = Integer.MAX_VALUE;
     }
 
     private void regrade(String lab) {
-        int student = random.nextInt(SemesterModel.STUDENTS);
+        int student = random.nextInt(STUDENTS);
         Standing standing = you.table().rows().get(student).standings().get(lab);
         Choice choice = standing.choice();
         if (choice != null
@@ -404,14 +408,13 @@ final class RandomSemester {
                     .store()
                     .code(choice.attempt().code())
                     .values()));
-            SemesterModel.Upload upload = Iterables.find(
+            Upload upload = Iterables.find(
                     model.labs.get(lab).uploads, each -> source.contains("// " + each.code() + " points"));
             int code = unusedCode.remove(0);
-            you.correct(lab, SemesterModel.id(student), code);
+            you.correct(lab, id(student), code);
             model.labs.get(lab).corrections.put(upload, code);
             model.labs.get(lab).graders.put(code, you.strictness);
-            returned.assertChangesAreNamed(
-                    enter(lab, "regrade " + SemesterModel.id(student) + " --why appeal --lab " + lab));
+            returned.assertChangesAreNamed(enter(lab, "regrade " + id(student) + " --why appeal --lab " + lab));
         }
     }
 
@@ -431,9 +434,9 @@ final class RandomSemester {
     }
 
     /** The other machine has today's grader, whose results only fill gaps. Returns whether one contradicts a stored one. */
-    private boolean mergeGraders(SemesterModel.Lab lab) {
+    private boolean mergeGraders(Lab lab) {
         boolean hasConflict = false;
-        for (SemesterModel.Upload upload : lab.uploads) {
+        for (Upload upload : lab.uploads) {
             int code = lab.codeOf(upload);
             lab.graders.putIfAbsent(code, you.strictness);
             if (you.gradings.contains(List.of(code, lab.seed))) {
@@ -472,7 +475,7 @@ final class RandomSemester {
     private String run(String name, String command) {
         log.add(command);
         String output = you.enter(command);
-        SemesterModel.Lab lab = model.labs.get(name);
+        Lab lab = model.labs.get(name);
         for (List<Integer> codeAndSeed : you.gradings) {
             if (you.failure == null) {
                 lab.gradings.add(new SemesterModel.Grading(codeAndSeed.get(0), codeAndSeed.get(1), you.strictness));
@@ -501,7 +504,7 @@ final class RandomSemester {
     private void assertFollowsModel(String output) {
         Map<String, String> computed = computedCells();
         List<Row> rows = you.table().rows();
-        for (int student = 0; student < SemesterModel.STUDENTS; student++) {
+        for (int student = 0; student < STUDENTS; student++) {
             Row row = rows.get(student);
             boolean hasHeldGrade = row.standings().values().stream().anyMatch(Standing::isHeld);
             for (String lab : model.labs.keySet()) {
@@ -517,7 +520,7 @@ final class RandomSemester {
     /** A grade that is not open is right, whatever the unknown days and the missing results are. */
     private void assertCell(int student, String lab, String cell, String context) {
         boolean isSet = model.labs.get(lab).percents.containsKey(student);
-        SemesterModel.Lab first = model.labs.get(model.labs.firstKey());
+        Lab first = model.labs.get(model.labs.firstKey());
         if (cell.isEmpty()) {
             // the folder learns the maximum, of which a percentage is taken, from a result
             assertThat(
@@ -530,7 +533,7 @@ final class RandomSemester {
             for (int unknownDays : List.of(0, 1, 9)) {
                 assertThat(cell)
                         .as(context)
-                        .isEqualTo(model.grades(student, unknownDays).get(lab).cell());
+                        .isEqualTo(model.grades(student, unknownDays).get(lab));
             }
         }
     }

@@ -4,23 +4,18 @@ package io.multiraft.grader.classroom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.files.FileAccess;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each download has the same name. The first week is graded, and that of the second week has replaced its download. */
-class ReplacedDownloadTest {
+class ReplacedDownloadTest extends InstructorFixture {
     private static final String SECOND = "{ name = 'raft-log', steps = ['1B'] }";
 
-    private Instructor you;
-
     @BeforeEach
-    void gradeTheFirstWeek(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void gradeTheFirstWeek() {
         you.earnsPercentage = true;
         course("'1A'", 30);
         you.write("roster.csv", "ID,Name", "1001,Ada Voss", "1002,Ben Okoro", "1003,Dov Lin");

@@ -4,20 +4,17 @@ package io.multiraft.grader.classroom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.classroom.SubmissionResult.Status;
-import java.nio.file.Path;
+import io.multiraft.grader.files.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The grades of Ada, Ben and Dov have been returned. Only with consent do they fall, or change through other code. */
-class ReturnedGradesTest {
-    private Instructor you;
-
+class ReturnedGradesTest extends InstructorFixture {
     @BeforeEach
-    void grade(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void grade() {
         you.write("roster.csv", "ID,Name", "1001,Ada", "1002,Ben", "1003,Dov");
         you.put("in/1001", 80);
         you.put("in/1002", 60);
@@ -191,6 +188,30 @@ class ReturnedGradesTest {
 
         assertThat(you.run(1, "grade lab3 in --roster roster.csv")).contains("1004 Eva, lab3: 90 -> 20");
         assertThat(you.grades("lab3")).isEqualTo("80,60,0,90");
+    }
+
+    @Test
+    void aMergeUnitesEachKindOfRecordAndKeepsTheEntriesOfTheTarget() {
+        you.write("none.toml");
+        String table = "table --csv raw.csv --gradebook book.csv --rules " + you.path("none.toml");
+        you.run(table);
+        you.write("roster.csv", "ID,Name", "1001,Ada", "1004,Eva");
+        you.put("other/1004", 90);
+        you.run("grade lab3 other --roster roster.csv --results machine");
+        you.run(table + " --results machine");
+        you.run("table --csv section.csv --results machine");
+        you.write("machine/lab3/returned/.DS_Store", "no record");
+        Map<String, String> before = you.files("results/lab3/returned");
+
+        you.run(1, "merge machine");
+
+        assertThat(before).hasSize(3);
+        before.forEach((name, text) -> {
+            JsonNode united = Json.read(you.path("results/lab3/returned/" + name), JsonNode.class);
+            assertThat(united.findValue("1001"))
+                    .isEqualTo(Json.parse(text, JsonNode.class).findValue("1001"));
+            assertThat(united.findValue("1004")).as(name).isNotNull();
+        });
     }
 
     @Test

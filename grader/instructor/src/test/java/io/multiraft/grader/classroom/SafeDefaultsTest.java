@@ -5,21 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.PrivateFiles;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Without any option, the seed is a secret, others cannot read the results, and no input is overwritten. */
-class SafeDefaultsTest {
-    private Instructor you;
-
+class SafeDefaultsTest extends InstructorFixture {
     @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void begin() {
         you.write("roster.csv", "ID,Name", "1001,Ada");
         you.put("in/1001", 80);
         you.put("lab4", "next/1001", 80, 0);

@@ -33,9 +33,6 @@ final class SemesterModel {
 
     record Grading(int code, int seed, int strictness) {}
 
-    /** {@code upload} is null if nothing was handed in. */
-    record Grade(Upload upload, String cell) {}
-
     /** What is known about one lab. */
     static final class Lab {
         final Set<Upload> uploads = new HashSet<>();
@@ -125,12 +122,11 @@ final class SemesterModel {
     }
 
     /** The grades of {@code student} if each upload whose days are not entered is {@code unknownDays} late. */
-    Map<String, Grade> grades(int student, int unknownDays) {
-        Map<String, Grade> grades = new TreeMap<>();
+    Map<String, String> grades(int student, int unknownDays) {
+        Map<String, String> grades = new TreeMap<>();
         int freeDays = 1;
         for (String name : labs.keySet()) {
             Lab lab = labs.get(name);
-            Upload best = null;
             int bestTenths = 0;
             int usedDays = 0;
             for (Upload upload : lab.candidates(student)) {
@@ -138,19 +134,14 @@ final class SemesterModel {
                 int free = Math.min(days, freeDays);
                 int code = lab.codeOf(upload);
                 int tenths = days > 3 ? 0 : lab.points(code, lab.graders.get(code)) * (10 - days + free);
-                if (best == null || tenths > bestTenths) {
-                    best = upload;
+                if (tenths > bestTenths) {
                     bestTenths = tenths;
-                    usedDays = tenths == 0 ? 0 : free;
+                    usedDays = free;
                 }
             }
             freeDays -= usedDays;
             Integer percent = lab.percents.get(student);
-            grades.put(
-                    name,
-                    new Grade(
-                            best,
-                            Numbers.text(percent == null ? bestTenths / 10.0 : lab.outOf * (double) percent / 100)));
+            grades.put(name, Numbers.text(percent == null ? bestTenths / 10.0 : lab.outOf * (double) percent / 100));
         }
         return grades;
     }

@@ -3,13 +3,11 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class SimilarCodeTest {
+class SimilarCodeTest extends InstructorFixture {
     private static final List<String> OPERATORS = List.of("+", "-", "*", "/", "%", "&", "|", "^", "<<", ">>");
 
     /** A class of 100 lines, whose operators follow from {@code seed}. */
@@ -25,8 +23,7 @@ class SimilarCodeTest {
     }
 
     @Test
-    void aCopyWithOtherNamesComesFirstAndHasItsLines(@TempDir Path folder) {
-        Instructor you = new Instructor(folder);
+    void aCopyWithOtherNamesComesFirstAndHasItsLines() {
         you.write("in/ada/A.java", source(1, "count"));
         you.write("in/ben/A.java", source(2, "count"));
         you.write("in/chen/A.java", source(1, "renamed"));

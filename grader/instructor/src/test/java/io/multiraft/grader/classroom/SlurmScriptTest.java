@@ -5,23 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script that shares a grading among the machines of a cluster. */
 @Tag("ci")
-class SlurmScriptTest {
-    private Instructor you;
-
-    @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
-    }
-
+class SlurmScriptTest extends InstructorFixture {
     @ParameterizedTest
     @CsvSource({
         "8, 1, 8, '', --part 3/8",

@@ -5,23 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.dhatim.fastexcel.Workbook;
 import org.dhatim.fastexcel.Worksheet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each lab has its own students and teams. */
-class TeamsTest {
-    private Instructor you;
-
+class TeamsTest extends InstructorFixture {
     @BeforeEach
-    void begin(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void begin() {
         you.write("roster.csv", "ID,Team", "1001,Red", "1002,Red", "1003,Blue", "1004,Blue");
         you.write("later.csv", "ID,Team", "1001,Red", "1002,Blue", "1003,Red", "1004,Blue");
         you.put("in/1001.zip", 100);

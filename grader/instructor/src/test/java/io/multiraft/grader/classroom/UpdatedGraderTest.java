@@ -3,19 +3,14 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Ada has got 80 points. Then the instructor updates to a grader that gives 10 points less. */
-class UpdatedGraderTest {
-    private Instructor you;
-
+class UpdatedGraderTest extends InstructorFixture {
     @BeforeEach
-    void gradeAndUpdate(@TempDir Path folder) {
-        you = new Instructor(folder);
+    void gradeAndUpdate() {
         you.write("roster.csv", "ID,Name", "1001,Ada", "1002,Ben");
         you.put("in/1001.zip", 80);
         you.run("grade lab3 in --roster roster.csv");

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,10 +84,9 @@ class ReferenceDetectorTest {
     @ParameterizedTest
     @ValueSource(strings = {"lab1", "lab2", "lab3", "lab4"})
     void eachMutantAndEachVariantIsFound(String lab) throws IOException {
-        try (Stream<Path> files = Files.walk(HOME.resolve("grader/" + lab + "/src/test"))) {
-            for (Path patch :
-                    files.filter(file -> file.toString().endsWith(".patch")).toList()) {
-                assertThat(find(Files.readString(patch))).as(patch.toString()).hasSize(1);
+        for (Path file : FileAccess.filesIn(HOME.resolve("grader/" + lab + "/src/test"))) {
+            if (file.toString().endsWith(".patch")) {
+                assertThat(find(Files.readString(file))).as(file.toString()).hasSize(1);
             }
         }
     }

@@ -7,7 +7,6 @@ import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.ResultMerge;
 import io.multiraft.grader.classroom.Semester;
-import io.multiraft.grader.classroom.table.GradeRecord;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.launcher.ExitCode;
@@ -67,10 +66,6 @@ final class ClassMergeCommand extends Subcommand {
             Semester stored = results.read();
             state.beforeChange(stored, labs);
             merge.add(stored, semesters);
-            Semester merged = results.read();
-            for (Semester theirs : semesters.values()) {
-                theirs.labs().forEach((name, lab) -> GradeRecord.USUAL.addMissing(lab, merged.lab(name)));
-            }
         });
         // the merge may have brought the rules
         return options.state().finish(labs, accepted);

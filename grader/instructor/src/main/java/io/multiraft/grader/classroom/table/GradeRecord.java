@@ -75,15 +75,6 @@ public record GradeRecord(String fileName) {
         return JsonFiles.read(fileOf(lab), Entries.class).orElseGet(() -> new Entries(new TreeMap<>()));
     }
 
-    /** Adds what another folder has returned for {@code source}, where {@code lab} has no entry for that row. */
-    public void addMissing(GradedAssignment source, GradedAssignment lab) {
-        Entries entries = read(source);
-        if (!entries.grades().isEmpty()) {
-            entries.grades().putAll(read(lab).grades());
-            JsonFiles.write(fileOf(lab), entries);
-        }
-    }
-
     /** Records the {@code selected} grades of {@code lab}, as {@code table} shows them. An open grade leaves its entry alone. */
     public void add(GradeTable table, String lab, Predicate<Row> selected) {
         Predicate<Row> isShown =

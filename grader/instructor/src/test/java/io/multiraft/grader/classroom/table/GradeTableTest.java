@@ -41,18 +41,16 @@ class GradeTableTest {
     }
 
     private GradeTable table(String rules) throws IOException {
-        Path file = Files.writeString(folder.resolve("class.toml"), rules);
-        return GradeTable.of(
-                new ResultFolder(folder).read(),
-                GradingRules.read(file, List.of()),
-                GradeRecord.USUAL,
-                Course.of(folder));
+        return table(GradingRules.read(Files.writeString(folder.resolve("class.toml"), rules), List.of()));
+    }
+
+    private GradeTable table(GradingRules rules) {
+        return GradeTable.of(new ResultFolder(folder).read(), rules, GradeRecord.USUAL, Course.of(folder));
     }
 
     @Test
     void withoutRulesAllLabsCountTheSame() {
-        assertThat(TextTable.lines(GradeTable.of(
-                        new ResultFolder(folder).read(), GradingRules.NONE, GradeRecord.USUAL, Course.of(folder))))
+        assertThat(TextTable.lines(table(GradingRules.NONE)))
                 .contains("王小明         80   100     90")
                 .contains("zoe                   0         lab1: not graded yet; lab2: not handed in");
     }
@@ -84,8 +82,7 @@ class GradeTableTest {
 
     @Test
     void namesCannotBecomeFormulasOrMarkup() {
-        GradeTable table =
-                GradeTable.of(new ResultFolder(folder).read(), GradingRules.NONE, GradeRecord.USUAL, Course.of(folder));
+        GradeTable table = table(GradingRules.NONE);
         assertThat(TextTable.csv(table)).contains("\r\n'=1+1,50,0,25,");
         assertThat(Csv.line(List.of("-3", "-3+1", "@x", "a\"b"))).isEqualTo("-3,'-3+1,'@x,\"a\"\"b\"\r\n");
         assertThat(HtmlTable.page(table)).contains("&lt;img src=x&gt;").doesNotContain("<img");
@@ -105,12 +102,9 @@ class GradeTableTest {
     }
 
     @Test
-    void aFormulaAfterASemicolonIsEscaped() {
+    void aFormulaAfterASemicolonOrALineBreakIsEscaped() {
         assertThat(Csv.line(List.of("a;=1+1; b"))).isEqualTo("a;'=1+1; b\r\n");
-    }
 
-    @Test
-    void aFormulaAfterALineBreakIsEscaped() {
         assertThat(Csv.line(List.of("a\n=1+1\r@b\nc"))).isEqualTo("\"a\n'=1+1\r'@b\nc\"\r\n");
     }
 }
