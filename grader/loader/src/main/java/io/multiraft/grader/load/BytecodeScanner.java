@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
@@ -100,15 +97,9 @@ public final class BytecodeScanner {
 
     /** Scans those classes in {@code folder} and its subfolders that have a name beginning with {@code prefix}. */
     static Findings scan(Path folder, String prefix) {
-        List<ClassNode> classes = new ArrayList<>();
-        for (Path file : FileAccess.filesIn(folder)) {
-            if (file.toString().endsWith(".class")) {
-                ClassNode type = new ClassNode();
-                new ClassReader(FileAccess.readBytes(file)).accept(type, 0);
-                classes.add(type);
-            }
-        }
-        classes.removeIf(each -> !each.name.startsWith(prefix));
+        List<ClassNode> classes = TypeHierarchy.classesIn(folder, 0).stream()
+                .filter(type -> type.name.startsWith(prefix))
+                .toList();
         try {
             return scan(classes);
         } catch (StackOverflowError e) {
@@ -141,7 +132,7 @@ public final class BytecodeScanner {
         }
     }
 
-    private static String displayName(String type) {
+    static String displayName(String type) {
         return type.substring(type.lastIndexOf('/') + 1).replace('$', '.');
     }
 

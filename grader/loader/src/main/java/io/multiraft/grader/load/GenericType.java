@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import java.lang.classfile.Signature;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.objectweb.asm.tree.FieldNode;
 
 /**
@@ -17,7 +19,7 @@ record GenericType(String name, List<GenericType> arguments) {
 
     /** The declared type of {@code field}. */
     static GenericType of(FieldNode field) {
-        return new Parser(field.signature != null ? field.signature : field.desc).parse();
+        return of(Signature.parseFrom(field.signature != null ? field.signature : field.desc));
     }
 
     /** The type with this name, without arguments. */
@@ -25,50 +27,27 @@ record GenericType(String name, List<GenericType> arguments) {
         return new GenericType(name, List.of());
     }
 
-    boolean isPrimitive() {
-        return name.length() == 1 && "BCDFIJSZ".contains(name);
+    private static GenericType of(Signature signature) {
+        return switch (signature) {
+            case Signature.BaseTypeSig primitive -> of(primitive.signatureString());
+            case Signature.ArrayTypeSig array -> new GenericType(ARRAY, List.of(of(array.componentSignature())));
+            case Signature.ClassTypeSig type -> ofClass(type);
+            default -> of("?");
+        };
     }
 
-    /** Parses the signature of a field, as section 4.7.9.1 of the Java Virtual Machine Specification defines it. */
-    private static final class Parser {
-        private final String signature;
-        private int position;
-
-        Parser(String signature) {
-            this.signature = signature;
+    /** An inner class of a generic class also has the arguments of that class. */
+    private static GenericType ofClass(Signature.ClassTypeSig type) {
+        Optional<GenericType> outer = type.outerType().map(GenericType::ofClass);
+        List<GenericType> arguments =
+                new ArrayList<>(outer.map(GenericType::arguments).orElse(List.of()));
+        for (Signature.TypeArg argument : type.typeArgs()) {
+            arguments.add(argument instanceof Signature.TypeArg.Bounded bounded ? of(bounded.boundType()) : of("?"));
         }
+        return new GenericType(outer.map(each -> each.name + "$").orElse("") + type.className(), arguments);
+    }
 
-        private GenericType parse() {
-            char kind = signature.charAt(position++);
-            return switch (kind) {
-                case '+', '-' -> parse(); // a wildcard with a bound
-                case '*' -> of("?");
-                case '[' -> new GenericType(ARRAY, List.of(parse()));
-                case 'T' -> typeVariable();
-                case 'L' -> classType();
-                default -> of(String.valueOf(kind));
-            };
-        }
-
-        private GenericType typeVariable() {
-            position = signature.indexOf(';', position) + 1;
-            return of("?");
-        }
-
-        private GenericType classType() {
-            StringBuilder name = new StringBuilder();
-            List<GenericType> arguments = new ArrayList<>();
-            for (char next = signature.charAt(position++); next != ';'; next = signature.charAt(position++)) {
-                if (next == '<') {
-                    while (signature.charAt(position) != '>') {
-                        arguments.add(parse());
-                    }
-                    position++;
-                } else {
-                    name.append(next == '.' ? '$' : next); // '.' precedes an inner class of a generic class
-                }
-            }
-            return new GenericType(name.toString(), List.copyOf(arguments));
-        }
+    boolean isPrimitive() {
+        return name.length() == 1 && "BCDFIJSZ".contains(name);
     }
 }

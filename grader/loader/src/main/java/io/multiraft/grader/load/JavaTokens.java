@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class JavaTokens {
                     + "|'(?:[^'\\\\\n]|\\\\.)*+'?|\\d[\\w.]*+|.)?",
             Pattern.DOTALL);
 
+    private static final CharMatcher LINE_BREAK = CharMatcher.is('\n');
     private static final int SPACE_GROUP = 1;
     private static final int TEXT_GROUP = 2;
 
@@ -62,23 +64,15 @@ public final class JavaTokens {
         while (token.lookingAt()) {
             String text = Strings.nullToEmpty(token.group(TEXT_GROUP));
             String space = token.group(SPACE_GROUP);
-            line += lineBreaks(space);
+            line += LINE_BREAK.countIn(space);
             tokens.add(new Token(line, space, text));
-            line += lineBreaks(text);
+            line += LINE_BREAK.countIn(text);
             if (text.isEmpty()) {
                 break;
             }
             token.region(token.end(), source.length());
         }
         return tokens;
-    }
-
-    private static int lineBreaks(String text) {
-        int count = 0;
-        for (int index = text.indexOf('\n'); index >= 0; index = text.indexOf('\n', index + 1)) {
-            count++;
-        }
-        return count;
     }
 
     /** The source code that {@code tokens} were read from. */

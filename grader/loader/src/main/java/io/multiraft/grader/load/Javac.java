@@ -26,20 +26,14 @@ final class Javac {
      */
     private static final long MAX_CLASS_BYTES = 16 << 20;
 
-    private final SourceTree tree;
-    private final Path target;
-
-    Javac(SourceTree tree, Path target) {
-        this.tree = tree;
-        this.target = target;
-    }
+    private Javac() {}
 
     /**
-     * Writes the classes into the target folder. No annotation processor runs.
+     * Writes the classes of {@code tree} into {@code target}. No annotation processor runs.
      *
      * @throws ImplementationException if the sources do not compile
      */
-    void compile(List<Path> classPath) throws IOException {
+    static void compile(SourceTree tree, List<Path> classPath, Path target) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
             throw new IllegalStateException(Text.format("load.no-compiler"));

@@ -8,6 +8,7 @@ import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.text.Text;
 import io.multiraft.txn.TxnFactory;
 import io.multiraft.txn.layer.NoTransactions;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
@@ -36,24 +37,27 @@ final class LayerClassLoader extends URLClassLoader {
 
     private final Path classes;
     private final String ownPackage;
-    private boolean showsFields;
+    /** Whether pages may show the fields of this package's objects. */
+    private final boolean showsFields;
 
     /** Inserts probes into a class file; null if classes are loaded as they are. */
     private final UnaryOperator<byte[]> insertProbes;
 
     /**
-     * Creates a class loader for the package {@code ownPackage} in the folder {@code classes}.
+     * Creates a class loader for {@code compiled}.
      *
      * @throws ImplementationException if its code must not be run
      */
-    LayerClassLoader(Path classes, String ownPackage, ClassLoader parent) {
-        super(new URL[] {FileAccess.unchecked(classes.toFile().toURI()::toURL)}, parent);
-        if (!ownPackage.startsWith(SourceTree.REFERENCE_PACKAGES)) { // the reference and its mutants are trusted
-            BytecodeScanner.scan(new CompiledPackage(classes.toString(), ownPackage))
-                    .requireAllowed();
+    LayerClassLoader(CompiledPackage compiled, boolean showsFields) {
+        super(
+                new URL[] {FileAccess.unchecked(new File(compiled.folder()).toURI()::toURL)},
+                LayerClassLoader.class.getClassLoader());
+        if (!compiled.belongsToReference()) { // the reference and its mutants are trusted
+            BytecodeScanner.scan(compiled).requireAllowed();
         }
-        this.classes = classes;
-        this.ownPackage = ownPackage + ".";
+        this.classes = Path.of(compiled.folder());
+        this.ownPackage = compiled.packageName() + ".";
+        this.showsFields = showsFields;
         this.insertProbes = null;
     }
 
@@ -99,12 +103,6 @@ final class LayerClassLoader extends URLClassLoader {
             }
             return super.loadClass(name, resolve);
         }
-    }
-
-    /** Sets whether pages may show the fields of this package's objects. Must be called before a factory is created. */
-    LayerClassLoader showingFields(boolean shows) {
-        showsFields = shows;
-        return this;
     }
 
     boolean showsFields() {

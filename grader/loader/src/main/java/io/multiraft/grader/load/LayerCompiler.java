@@ -309,9 +309,7 @@ public final class LayerCompiler {
                 } // otherwise another process was faster
             }
         } finally {
-            if (Files.exists(temporary)) {
-                MoreFiles.deleteRecursively(temporary, RecursiveDeleteOption.ALLOW_INSECURE);
-            }
+            FileAccess.deleteFolder(temporary);
         }
     }
 
@@ -333,7 +331,7 @@ public final class LayerCompiler {
 
     /** Compiles {@code tree} without annotation processors. */
     public static void compileInThisProcess(SourceTree tree, List<Path> classPath, Path target) throws IOException {
-        new Javac(tree, target).compile(classPath);
+        Javac.compile(tree, classPath, target);
     }
 
     /** All classes of a layer must be in its package or a subpackage. */

@@ -2,7 +2,6 @@
 package io.multiraft.grader.load;
 
 import com.google.common.collect.MapMaker;
-import java.nio.file.Path;
 import java.util.Map;
 
 /**
@@ -22,11 +21,6 @@ public final class LoadedPackages {
 
     synchronized LayerClassLoader loader(CompiledPackage classes, boolean showsFields) {
         return loaders.computeIfAbsent(
-                new Key(classes, showsFields),
-                key -> new LayerClassLoader(
-                                Path.of(classes.folder()),
-                                classes.packageName(),
-                                Implementations.class.getClassLoader())
-                        .showingFields(showsFields));
+                new Key(classes, showsFields), key -> new LayerClassLoader(classes, showsFields));
     }
 }

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.service.ClientRequest;
 import io.multiraft.service.Outcome;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceFactory;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.VarInsnNode;
 
 /**
@@ -36,19 +32,12 @@ record ReadsThroughLog(ReplicatedService service) implements ForwardingService {
 
     /** An unwritten {@code readIndex} is empty or throws an exception. In any case, it does not use its callback. */
     private static boolean hasReadIndex(CompiledPackage raft) {
-        return FileAccess.filesIn(Path.of(raft.folder())).stream()
-                .filter(file -> file.toString().endsWith(".class"))
-                .flatMap(file -> methodsOf(file).stream())
+        return TypeHierarchy.classesIn(Path.of(raft.folder()), ClassReader.SKIP_DEBUG).stream()
+                .flatMap(type -> type.methods.stream())
                 .filter(method ->
                         method.name.equals("readIndex") && method.desc.equals("(Ljava/util/function/Consumer;)V"))
                 .flatMap(method -> Stream.of(method.instructions.toArray()))
                 .anyMatch(each -> each instanceof VarInsnNode variable && variable.var == 1);
-    }
-
-    private static List<MethodNode> methodsOf(Path classFile) {
-        ClassNode type = new ClassNode();
-        new ClassReader(FileAccess.readBytes(classFile)).accept(type, ClassReader.SKIP_DEBUG);
-        return type.methods;
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import static io.multiraft.grader.load.BytecodeScanner.displayName;
+
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.text.Text;
 import java.util.HashMap;
@@ -143,7 +145,7 @@ final class StaticFieldScanner {
      */
     private Optional<Doubt> doubtAboutValue(GenericType type, ClassNode owner, FieldNode field, Text staticField) {
         String name = type.name();
-        Text reason = Text.of("load.field-holds-type", nameOf(owner, field), simpleName(name));
+        Text reason = Text.of("load.field-holds-type", nameOf(owner, field), displayName(name));
         if (CONTAINERS.matcher(name).matches()) {
             containers.putIfAbsent(FieldUses.key(owner.name, field.name), staticField);
             return type.arguments().isEmpty() && !name.equals("java/util/BitSet")
@@ -202,7 +204,7 @@ final class StaticFieldScanner {
         }
         return STATELESS_SUPERCLASSES.contains(type.superName)
                 ? Optional.empty()
-                : Doubt.unknown(Text.of("load.class-extends", simpleName(type.name), simpleName(type.superName)));
+                : Doubt.unknown(Text.of("load.class-extends", displayName(type.name), displayName(type.superName)));
     }
 
     private static <T> Optional<Doubt> first(Stream<T> parts, Function<T, Optional<Doubt>> doubtAbout) {
@@ -210,11 +212,7 @@ final class StaticFieldScanner {
     }
 
     private static String nameOf(ClassNode owner, FieldNode field) {
-        return simpleName(owner.name) + "." + field.name;
-    }
-
-    private static String simpleName(String internalName) {
-        return internalName.substring(internalName.lastIndexOf('/') + 1).replace('$', '.');
+        return displayName(owner.name) + "." + field.name;
     }
 
     private static Stream<FieldNode> instanceFields(ClassNode type) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import com.google.common.io.Resources;
+import io.multiraft.grader.files.FileAccess;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +33,20 @@ final class TypeHierarchy {
         ownTypes.forEach(each -> this.ownTypes.put(each.name, each));
     }
 
+    /** The classes in {@code folder} and its subfolders. {@code options} are those of {@link ClassReader}. */
+    static List<ClassNode> classesIn(Path folder, int options) {
+        return FileAccess.filesIn(folder).stream()
+                .filter(file -> file.toString().endsWith(".class"))
+                .map(file -> parse(FileAccess.readBytes(file), options))
+                .toList();
+    }
+
+    private static ClassNode parse(byte[] classFile, int options) {
+        ClassNode type = new ClassNode();
+        new ClassReader(classFile).accept(type, options);
+        return type;
+    }
+
     /** Whether {@code type} belongs to the classes under test. */
     boolean isOwn(String type) {
         return ownTypes.containsKey(type);
@@ -58,16 +72,9 @@ final class TypeHierarchy {
     }
 
     private static Optional<ClassNode> readLibraryType(String type) {
-        try (InputStream file = TypeHierarchy.class.getClassLoader().getResourceAsStream(type + ".class")) {
-            if (file == null) {
-                return Optional.empty();
-            }
-            ClassNode declaration = new ClassNode();
-            new ClassReader(file).accept(declaration, ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);
-            return Optional.of(declaration);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Optional.ofNullable(TypeHierarchy.class.getClassLoader().getResource(type + ".class"))
+                .map(file -> FileAccess.unchecked(() -> Resources.toByteArray(file)))
+                .map(classFile -> parse(classFile, ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG));
     }
 
     private Stream<String> supertypes(String type) {

@@ -6,7 +6,6 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 import com.google.common.graph.Traverser;
-import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -57,11 +56,8 @@ final class UsedCode {
     private final Map<String, NavigableMap<Integer, Boolean>> lines = new HashMap<>();
 
     UsedCode(CompiledPackage compiled) {
-        for (Path file : FileAccess.filesIn(Path.of(compiled.folder()))) {
-            if (file.toString().endsWith(".class")) {
-                read(file);
-            }
-        }
+        TypeHierarchy.classesIn(Path.of(compiled.folder()), ClassReader.SKIP_FRAMES)
+                .forEach(this::add);
         for (Class<?> factory : Layer.allFactories()) {
             withSubtypes(Type.getInternalName(factory)).forEach(type -> useCall(type, CONSTRUCTOR, "()V"));
         }
@@ -90,9 +86,7 @@ final class UsedCode {
         return used.isEmpty() || !lines.containsKey(file) || lines.get(file).containsValue(true);
     }
 
-    private void read(Path file) {
-        ClassNode type = new ClassNode();
-        new ClassReader(FileAccess.readBytes(file)).accept(type, ClassReader.SKIP_FRAMES);
+    private void add(ClassNode type) {
         classes.put(type.name, type);
         type.methods.forEach(method -> methods.put(type.name, method.name + method.desc, method));
         directSupertypes(type.name).forEach(supertype -> directSubtypes.put(supertype, type.name));

@@ -122,12 +122,7 @@ public final class CallRecorder {
 
     /** Runs a call that only the grader makes, so that it belongs to no event. */
     public static void outsideOfEvents(Runnable inspection) {
-        CallRecorder recorder = Probes.RECORDER.get();
-        if (recorder == null) {
-            inspection.run();
-        } else {
-            recorder.ignoring(inspection);
-        }
+        Probes.RECORDER.get().ignoring(inspection);
     }
 
     /** Returns what was recorded since the last call. Methods in progress continue in the next recording. */

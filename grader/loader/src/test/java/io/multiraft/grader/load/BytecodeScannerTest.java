@@ -155,6 +155,14 @@ class BytecodeScannerTest {
                     Object a(java.math.BigInteger n) { return n.parallelMultiply(n); } | A.java:3 uses BigInteger.parallelMultiply
                     Object a() { return java.util.stream.Gatherers.mapConcurrent(2, x -> x); } | A.java:3 uses Gatherers.mapConcurrent
                     Object a() { return IO.readln(); }                     | A.java:3 uses IO.readln
+            # Of the libraries and the framework, only the listed members are allowed.
+                    Object a() { return io.multiraft.raft.rpc.RequestVoteReply.getDescriptor(); } | A.java:3 uses RequestVoteReply.getDescriptor: a node must not use reflection
+                    Object a(com.google.protobuf.Message m) { return m.getAllFields(); } | A.java:3 uses Message.getAllFields: a node must not use reflection
+                    Object a(io.multiraft.raft.rpc.RequestVoteReply m) { return m.getAllFields(); } | A.java:3 uses RequestVoteReply.getAllFields: a node must not use
+                    Object a() { return new com.google.protobuf.GeneratedMessage.FieldAccessorTable(null, null); } | A.java:3 uses new GeneratedMessage.FieldAccessorTable: a node must not use reflection
+                    Object a(byte[] b) { return com.google.protobuf.UnsafeByteOperations.unsafeWrap(b); } | A.java:3 uses UnsafeByteOperations.unsafeWrap: a node must not
+                    Object a() { return io.grpc.MethodDescriptor.newBuilder(); } | A.java:3 uses MethodDescriptor.newBuilder: a node cannot open connections
+                    Object a() { return io.multiraft.host.HostLimits.DEFAULT; } | A.java:3 uses HostLimits.DEFAULT: a node must not use this
                     """)
     void forbiddenCodeIsReported(String member, String finding) throws IOException {
         BytecodeScanner.Findings findings = scan(member);
@@ -170,20 +178,6 @@ class BytecodeScannerTest {
                 .containsExactly("A.java:3 uses System.exit", "A.java:3 uses Runtime.halt");
         assertThat(findings.forbiddenUses()).isEmpty();
         assertThat(findings.nondeterministicUses()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-                    Object a() { return io.multiraft.raft.rpc.RequestVoteReply.getDescriptor(); } | A.java:3 uses RequestVoteReply.getDescriptor: a node must not use reflection
-                    Object a(com.google.protobuf.Message m) { return m.getAllFields(); } | A.java:3 uses Message.getAllFields: a node must not use reflection
-                    Object a(io.multiraft.raft.rpc.RequestVoteReply m) { return m.getAllFields(); } | A.java:3 uses RequestVoteReply.getAllFields: a node must not use
-                    Object a() { return new com.google.protobuf.GeneratedMessage.FieldAccessorTable(null, null); } | A.java:3 uses new GeneratedMessage.FieldAccessorTable: a node must not use reflection
-                    Object a(byte[] b) { return com.google.protobuf.UnsafeByteOperations.unsafeWrap(b); } | A.java:3 uses UnsafeByteOperations.unsafeWrap: a node must not
-                    Object a() { return io.grpc.MethodDescriptor.newBuilder(); } | A.java:3 uses MethodDescriptor.newBuilder: a node cannot open connections
-                    Object a() { return io.multiraft.host.HostLimits.DEFAULT; } | A.java:3 uses HostLimits.DEFAULT: a node must not use this
-                    """)
-    void onlyListedMembersOfLibrariesAndOfTheFrameworkAreAllowed(String member, String finding) throws IOException {
-        assertThat(scan(member).forbiddenUses().get(0).toString()).startsWith(finding);
     }
 
     @Test

@@ -8,30 +8,27 @@ import org.junit.jupiter.api.Test;
 
 class CompiledLayersTest {
 
-    private static CompiledPackage compiled(String packageName, String folder) {
-        return new CompiledPackage(folder, packageName);
-    }
-
     @Test
     void mayBeEmptyForATestThatIsNotRun() {
         CompiledLayers none = new CompiledLayers(Map.of());
 
         assertThat(none.layers()).isEmpty();
-        assertThat(none.with(compiled("io.multiraft.lab1", "a")).layers()).isEmpty();
+        assertThat(none.with(new CompiledPackage("a", "io.multiraft.lab1")).layers())
+                .isEmpty();
     }
 
     @Test
     void replacingAPackageReplacesAllItsLayers() {
         CompiledLayers original = new CompiledLayers(Map.of(
-                Layer.RAFT, compiled("io.multiraft.lab1", "raft"),
-                Layer.KV, compiled("io.multiraft.lab2", "kv"),
-                Layer.KV_CLIENT, compiled("io.multiraft.lab2", "kv")));
+                Layer.RAFT, new CompiledPackage("raft", "io.multiraft.lab1"),
+                Layer.KV, new CompiledPackage("kv", "io.multiraft.lab2"),
+                Layer.KV_CLIENT, new CompiledPackage("kv", "io.multiraft.lab2")));
 
-        CompiledLayers replaced = original.with(compiled("io.multiraft.lab2", "other"));
+        CompiledLayers replaced = original.with(new CompiledPackage("other", "io.multiraft.lab2"));
 
         assertThat(replaced.layers())
-                .containsEntry(Layer.RAFT, compiled("io.multiraft.lab1", "raft"))
-                .containsEntry(Layer.KV, compiled("io.multiraft.lab2", "other"))
-                .containsEntry(Layer.KV_CLIENT, compiled("io.multiraft.lab2", "other"));
+                .containsEntry(Layer.RAFT, new CompiledPackage("raft", "io.multiraft.lab1"))
+                .containsEntry(Layer.KV, new CompiledPackage("other", "io.multiraft.lab2"))
+                .containsEntry(Layer.KV_CLIENT, new CompiledPackage("other", "io.multiraft.lab2"));
     }
 }

@@ -23,9 +23,8 @@ final class LayerCompilerTest {
 
     private int compilations;
 
-    private void compile(String source) throws IOException {
-        Path folder = Files.createDirectories(home.resolve("lab1-raft/src/main/java/io/multiraft/lab1"));
-        Files.writeString(folder.resolve("A.java"), source);
+    private void compile(String source) {
+        FileAccess.write(SourceTree.ofStudent(home, Layer.RAFT).folder().resolve("A.java"), source);
         new LayerCompiler(home).compile(ImplementationChoice.all("mine"), Layer.RAFT);
     }
 
@@ -63,8 +62,7 @@ final class LayerCompilerTest {
     @Test
     void sourcesThatChangeWhileTheyAreCompiledAreCompiledAgain() throws IOException {
         Path source = home.resolve("lab1-raft/src/main/java/io/multiraft/lab1/Quorum.java");
-        Files.createDirectories(source.getParent());
-        Files.writeString(source, "old");
+        FileAccess.write(source, "old");
         LayerCompiler compiler = new LayerCompiler(home, (tree, classPath, target) -> {
             Files.copy(source, target.resolve("compiled"));
             if (compilations++ == 0) {
@@ -76,9 +74,7 @@ final class LayerCompilerTest {
                 compiler.compile(ImplementationChoice.all("mine"), Layer.RAFT).folder());
 
         assertThat(Files.readString(classes.resolve("compiled"))).isEqualTo("new");
-        try (var versions = Files.list(home.resolve(".lab/classes"))) {
-            assertThat(versions).containsExactly(classes);
-        }
+        assertThat(FileAccess.list(home.resolve(".lab/classes"))).containsExactly(classes);
     }
 
     /** Caches a package of lab 1 in {@code repository}, without the time that a compiler takes. */

@@ -3,8 +3,7 @@ package io.multiraft.grader.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,7 @@ class UnfinishedLayersTest {
     private final List<String> notices = new ArrayList<>();
 
     @BeforeEach
-    void createUnfinishedLab1AndFinishedLab2() throws IOException {
+    void createUnfinishedLab1AndFinishedLab2() {
         write("lab1-raft/src/main/java/io/multiraft/lab1/A.java", """
                 package io.multiraft.lab1;
                 import io.multiraft.node.TodoException;
@@ -32,11 +31,11 @@ class UnfinishedLayersTest {
                 }
                 """);
         write("lab2-kv/src/main/java/io/multiraft/lab2/B.java", "class B {}");
+        write("solutions/src/main/java/io/multiraft/solutions/lab1/R.java", "class R {}");
     }
 
-    private void write(String file, String text) throws IOException {
-        Files.createDirectories(home.resolve(file).getParent());
-        Files.writeString(home.resolve(file), text);
+    private void write(String file, String text) {
+        FileAccess.write(home.resolve(file), text);
     }
 
     private ImplementationChoice replaceUnfinishedLayers(ImplementationChoice choice) {
@@ -46,8 +45,7 @@ class UnfinishedLayersTest {
     }
 
     @Test
-    void unfinishedLayersAreReplacedByTheReference() throws IOException {
-        write("solutions/src/main/java/io/multiraft/solutions/lab1/R.java", "class R {}");
+    void unfinishedLayersAreReplacedByTheReference() {
         ImplementationChoice completed = replaceUnfinishedLayers(MINE);
         assertThat(completed.of(Layer.RAFT)).isEqualTo("reference");
         assertThat(completed.of(Layer.KV)).isEqualTo("mine");
@@ -59,16 +57,14 @@ class UnfinishedLayersTest {
     }
 
     @Test
-    void aLayerThatLacksOnlyAnOptionalStepIsKept() throws IOException {
-        write("solutions/src/main/java/io/multiraft/solutions/lab1/R.java", "class R {}");
+    void aLayerThatLacksOnlyAnOptionalStepIsKept() {
         write("lab1-raft/src/main/java/io/multiraft/lab1/A.java", "throw new TodoException(\"1E\", \"x\");");
         assertThat(replaceUnfinishedLayers(MINE).of(Layer.RAFT)).isEqualTo("mine");
         assertThat(notices).isEmpty();
     }
 
     @Test
-    void anExplicitlyChosenLayerIsKept() throws IOException {
-        write("solutions/src/main/java/io/multiraft/solutions/lab1/R.java", "class R {}");
+    void anExplicitlyChosenLayerIsKept() {
         // the same implementation as in MINE, but chosen explicitly, as with the option --raft
         assertThat(replaceUnfinishedLayers(MINE.with(Layer.RAFT, "mine")).of(Layer.RAFT))
                 .isEqualTo("mine");
@@ -77,13 +73,13 @@ class UnfinishedLayersTest {
 
     @Test
     void unfinishedLayersAreKeptIfThereIsNoReference() {
+        FileAccess.deleteFolder(home.resolve("solutions"));
         assertThat(replaceUnfinishedLayers(MINE).of(Layer.RAFT)).isEqualTo("mine");
         assertThat(notices).isEmpty();
     }
 
     @Test
-    void unfinishedCodeThatDoesNotCompileIsReplacedBecauseOfItsError() throws IOException {
-        write("solutions/src/main/java/io/multiraft/solutions/lab1/R.java", "class R {}");
+    void unfinishedCodeThatDoesNotCompileIsReplacedBecauseOfItsError() {
         write("lab1-raft/src/main/java/io/multiraft/lab1/Log.java", "\nclass Log {");
 
         assertThat(replaceUnfinishedLayers(MINE).of(Layer.RAFT)).isEqualTo("reference");

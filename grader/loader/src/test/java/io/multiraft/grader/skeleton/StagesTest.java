@@ -86,7 +86,7 @@ class StagesTest {
 
     @Test
     void everyStageCompilesAndFinishedMethodsCallNoUnfinishedOnes() throws IOException {
-        List<Source> sources = Skeleton.labs(HOME).stream()
+        List<JavaFileObject> sources = Skeleton.labs(HOME).stream()
                 .flatMap(lab -> steps(lab).flatMap(step -> sources(step, lab)))
                 .toList();
         DiagnosticCollector<JavaFileObject> errors = new DiagnosticCollector<>();
@@ -145,24 +145,11 @@ class StagesTest {
     }
 
     /** Each stage gets a package of its own, so that one run of the compiler checks all of them. */
-    private static Stream<Source> sources(String step, String lab) {
+    private static Stream<JavaFileObject> sources(String step, String lab) {
         return files(step, lab).entrySet().stream()
-                .map(file -> new Source(
-                        step + "/" + file.getKey(), file.getValue().replace("io.multiraft." + lab, lab + step)));
-    }
-
-    private static final class Source extends SimpleJavaFileObject {
-        private final String text;
-
-        Source(String path, String text) {
-            super(URI.create("stage:/" + path), Kind.SOURCE);
-            this.text = text;
-        }
-
-        @Override
-        public String getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-        }
+                .map(file -> SimpleJavaFileObject.forSource(
+                        URI.create("stage:/" + step + "/" + file.getKey()),
+                        file.getValue().replace("io.multiraft." + lab, lab + step)));
     }
 
     /** Collects the unfinished methods, and what the finished ones use. Given methods are neither. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StepRegionsTest {
     private static final String SOURCE = """
@@ -100,25 +102,18 @@ class StepRegionsTest {
                 .endsWith("// about 1A", "// about 1D", "send(c);");
     }
 
-    @Test
-    void aMisplacedOrMisspeltMarkerOfALineIsReported() {
-        assertThatThrownBy(() -> StepRegions.strip("A.java", "save(); // 1C\n", step -> true))
-                .hasMessage("A.java:1: a line of step 1C must be in the region of an earlier step");
-        assertThatThrownBy(() -> StepRegions.strip("A.java", "// region 1D\nsave(); // 1C\n", step -> true))
-                .hasMessageStartingWith("A.java:2: a line of step 1C");
-        assertThatThrownBy(() -> StepRegions.strip("A.java", "// region 1A\n// before 1C save();\n", step -> true))
-                .hasMessageStartingWith("A.java:2: invalid marker");
-    }
-
-    @Test
-    void invalidMarkersAreReportedWithTheirLine() {
-        assertThatThrownBy(() -> StepRegions.strip("A.java", "// region 1A\n// region 1B\n", step -> true))
-                .hasMessage("A.java:2: the region of step 1A is still open; regions must not be nested");
-        assertThatThrownBy(() -> StepRegions.strip("A.java", "\n// endregion\n", step -> true))
-                .hasMessage("A.java:2: this // endregion has no // region");
-        assertThatThrownBy(() -> StepRegions.strip("A.java", "// region 1A\n", step -> true))
-                .hasMessage("A.java:1: the region of step 1A has no // endregion");
-        assertThatThrownBy(() -> StepRegions.strip("A.java", "// region A1\n", step -> true))
-                .hasMessageStartingWith("A.java:1: invalid marker");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            // region 1A~// region 1B         | A.java:2: the region of step 1A is still open; regions must not be nested
+            ~// endregion                     | A.java:2: this // endregion has no // region
+            // region 1A                      | A.java:1: the region of step 1A has no // endregion
+            // region A1                      | A.java:1: invalid marker.*
+            save(); // 1C                     | A.java:1: a line of step 1C must be in the region of an earlier step
+            // region 1D~save(); // 1C        | A.java:2: a line of step 1C.*
+            // region 1A~// before 1C save(); | A.java:2: invalid marker.*
+            """)
+    void aMisplacedOrMisspeltMarkerIsReportedWithItsLine(String lines, String message) {
+        assertThatThrownBy(() -> StepRegions.strip("A.java", lines.replace('~', '\n'), step -> true))
+                .hasMessageMatching(message);
     }
 }
