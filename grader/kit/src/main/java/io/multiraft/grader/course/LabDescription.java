@@ -7,11 +7,9 @@ import com.google.common.io.Resources;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -38,15 +36,13 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
 
     private static List<LabDescription> findAll() {
         String resource = LabDescription.class.getPackageName().replace('.', '/') + "/lab.toml";
-        try {
-            return Collections.list(LabDescription.class.getClassLoader().getResources(resource)).stream()
-                    .map(file -> of(readToml(file)))
-                    .distinct() // a module can be on the class path twice
-                    .sorted(Comparator.comparing(LabDescription::name))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return LabDescription.class
+                .getClassLoader()
+                .resources(resource)
+                .map(file -> of(readToml(file)))
+                .distinct() // a module can be on the class path twice
+                .sorted(Comparator.comparing(LabDescription::name))
+                .toList();
     }
 
     static JsonNode readToml(URL file) {

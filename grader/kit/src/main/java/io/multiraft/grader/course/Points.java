@@ -3,13 +3,11 @@ package io.multiraft.grader.course;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
-import java.io.IOException;
-import java.io.Reader;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -152,16 +150,9 @@ public final class Points {
             return Map.of();
         }
         Properties properties = new Properties();
-        try (Reader text = new StringReader(TextFile.read(file).replaceAll("[\\h&&[^\\t]]", " "))) {
-            properties.load(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        Map<String, String> sorted = new TreeMap<>();
-        properties
-                .stringPropertyNames()
-                .forEach(name -> sorted.put(name, properties.getProperty(name).strip()));
-        return sorted;
+        String text = TextFile.read(file).replaceAll("[\\h&&[^\\t]]", " ");
+        FileAccess.runUnchecked(() -> properties.load(new StringReader(text)));
+        return new TreeMap<>(Maps.transformValues(Maps.fromProperties(properties), String::strip));
     }
 
     public int pointsOf(String test) {

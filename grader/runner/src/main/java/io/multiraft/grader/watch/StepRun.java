@@ -67,9 +67,7 @@ final class StepRun {
     }
 
     void start(StepStart start) {
-        Thread thread = new Thread(() -> run(start), "tests");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("tests").daemon().start(() -> run(start));
     }
 
     void run(StepStart start) {

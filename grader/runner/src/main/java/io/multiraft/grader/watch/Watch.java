@@ -56,7 +56,7 @@ public final class Watch {
     public void run() {
         try (Terminal terminal = Terminal.open();
                 workers) {
-            startReadingKeys();
+            Thread.ofPlatform().name("keys").daemon().start(this::readKeys);
             sourcesHash = ProgressFile.sourceHash(home, step.lab());
             startTests(Optional.empty());
             while (!quit) {
@@ -67,21 +67,15 @@ public final class Watch {
         }
     }
 
-    private void startReadingKeys() {
-        Thread keys = new Thread(
-                () -> {
-                    for (int key = Terminal.readKey(); key >= 0; key = Terminal.readKey()) {
-                        char pressed = Character.toLowerCase((char) key);
-                        if (pressed == 'q') {
-                            break; // another read would take input that is meant for the shell
-                        }
-                        events.add(() -> handleKey(pressed));
-                    }
-                    events.add(() -> quit = true);
-                },
-                "keys");
-        keys.setDaemon(true);
-        keys.start();
+    private void readKeys() {
+        for (int key = Terminal.readKey(); key >= 0; key = Terminal.readKey()) {
+            char pressed = Character.toLowerCase((char) key);
+            if (pressed == 'q') {
+                break; // another read would take input that is meant for the shell
+            }
+            events.add(() -> handleKey(pressed));
+        }
+        events.add(() -> quit = true);
     }
 
     /** Waits for the next event, or until the code has changed. */
