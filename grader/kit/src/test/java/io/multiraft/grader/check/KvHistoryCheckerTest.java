@@ -1,31 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check;
 
+import static io.multiraft.grader.check.KvHistoryChecker.TOKEN_KEY_PREFIX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.history.ExplainedHistory;
 import io.multiraft.grader.text.Argument;
+import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
-import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class KvHistoryCheckerTest {
+    private static final String FIRST = KvHistoryChecker.tokenWithSemicolon(1, 1);
+    private static final String SECOND = KvHistoryChecker.tokenWithSemicolon(1, 2);
+
     private final KvHistoryChecker checker = new KvHistoryChecker();
     private long now;
 
     private void recordOperation(int client, Operation operation, String key, String value, KvResult result) {
-        KvCommand command = KvCommand.newBuilder()
-                .setOperation(operation)
-                .setKey(ByteString.copyFromUtf8(key))
-                .setValue(ByteString.copyFromUtf8(value))
-                .build();
-        int number = checker.recordCall(client, command, now += 1_000);
+        int number = checker.recordCall(client, KvCommands.command(operation, key, value), now += 1_000);
         checker.recordReturn(number, result, now += 1_000);
     }
 
@@ -83,10 +82,9 @@ class KvHistoryCheckerTest {
 
     @Test
     void aTokenThatOccursTwiceIsDetectedImmediately() {
-        String token = KvHistoryChecker.tokenWithSemicolon(1, 1);
-        recordOperation(1, Operation.APPEND, KvHistoryChecker.TOKEN_KEY_PREFIX, token, new KvResult.Done());
+        recordOperation(1, Operation.APPEND, TOKEN_KEY_PREFIX, FIRST, new KvResult.Done());
 
-        assertThatThrownBy(() -> recordRead(token + token))
+        assertThatThrownBy(() -> recordRead(FIRST + FIRST))
                 .isInstanceOfSatisfying(
                         Violation.class,
                         violation -> assertThat(violation.property()).isEqualTo(Property.EXACTLY_ONCE));
@@ -94,38 +92,27 @@ class KvHistoryCheckerTest {
 
     @Test
     void anAppendThatIsRepeatedAfterALaterOneIsReportedAsADuplicate() {
-        String first = KvHistoryChecker.tokenWithSemicolon(1, 1);
-        String second = KvHistoryChecker.tokenWithSemicolon(1, 2);
-
-        assertThatThrownBy(() -> recordRead(first + second + first))
+        assertThatThrownBy(() -> recordRead(FIRST + SECOND + FIRST))
                 .isInstanceOf(Violation.class)
                 .hasMessageContaining("appends the token 1.1 to key a, but the value contains it twice");
     }
 
     @Test
     void twoAppendsOfOneClientInTheWrongOrderAreReported() {
-        String first = KvHistoryChecker.tokenWithSemicolon(1, 1);
-        String second = KvHistoryChecker.tokenWithSemicolon(1, 2);
-
-        assertThatThrownBy(() -> recordRead(second + first))
+        assertThatThrownBy(() -> recordRead(SECOND + FIRST))
                 .isInstanceOf(Violation.class)
                 .hasMessageContaining("Client 1 appended token 1.1 to key a before token 1.2, but in the value");
     }
 
     private void recordRead(String value) {
-        recordOperation(2, Operation.GET, KvHistoryChecker.TOKEN_KEY_PREFIX, "", found(value));
+        recordOperation(2, Operation.GET, TOKEN_KEY_PREFIX, "", found(value));
     }
 
     @Test
     void aMissingAcknowledgedAppendIsAViolation() {
-        recordOperation(
-                1,
-                Operation.APPEND,
-                KvHistoryChecker.TOKEN_KEY_PREFIX,
-                KvHistoryChecker.tokenWithSemicolon(1, 1),
-                new KvResult.Done());
+        recordOperation(1, Operation.APPEND, TOKEN_KEY_PREFIX, FIRST, new KvResult.Done());
 
-        assertThatThrownBy(() -> checker.checkNoAppendIsLost(KvHistoryChecker.TOKEN_KEY_PREFIX, Optional.empty()))
+        assertThatThrownBy(() -> checker.checkNoAppendIsLost(TOKEN_KEY_PREFIX, Optional.empty()))
                 .isInstanceOf(Violation.class)
                 .hasMessageContaining("acknowledged");
     }

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
-import io.multiraft.config.rpc.Move;
 import io.multiraft.grader.text.Language;
 import io.multiraft.service.record.LoggedCommand;
 import io.multiraft.shard.rpc.PullRequest;
@@ -54,22 +52,18 @@ class FieldTextTest {
 
     @Test
     void commandsInAnUnknownFormatStillShowTheSession() {
+        assertThat(textOfLogged(Keys.ofText("made:").concat(Keys.ofLong(1))))
+                .isEqualTo("13 bytes with \"made:\" (client 10, sequence 2)");
+        assertThat(textOfLogged(ConfigCommands.move(0, 4).toByteString()))
+                .isEqualTo("move={bucket=0 gid=4} (client 10, sequence 2)");
+    }
+
+    private static String textOfLogged(ByteString command) {
         LoggedCommand logged = LoggedCommand.newBuilder()
                 .setClientId(0x10) // client IDs are shown in hexadecimal
                 .setSequence(2)
-                .setCommand(Keys.ofText("made:").concat(Keys.ofLong(1)))
+                .setCommand(command)
                 .build();
-        assertThat(CommandText.of(logged.toByteString(), ConfigServiceGrpc.SERVICE_NAME, Language.ENGLISH))
-                .isEqualTo("13 bytes with \"made:\" (client 10, sequence 2)");
-        ConfigCommand move =
-                ConfigCommand.newBuilder().setMove(Move.newBuilder().setGid(4)).build();
-        assertThat(CommandText.of(
-                        logged.toBuilder()
-                                .setCommand(move.toByteString())
-                                .build()
-                                .toByteString(),
-                        ConfigServiceGrpc.SERVICE_NAME,
-                        Language.ENGLISH))
-                .isEqualTo("move={bucket=0 gid=4} (client 10, sequence 2)");
+        return CommandText.of(logged.toByteString(), ConfigServiceGrpc.SERVICE_NAME, Language.ENGLISH);
     }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.check.history.KvModel.Input;
 import io.multiraft.grader.check.history.KvModel.Kind;
 import io.multiraft.grader.check.history.KvModel.Output;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -69,15 +69,14 @@ class BruteForceComparisonTest {
 
     /** A store in which each operation takes effect at its return event. Records the history that clients observe. */
     private static final class Store {
-        private static final int[] NO_PENDING_OPERATIONS = {-1, -1, -1, -1};
 
         private final KvModel model;
         private final History<Input, Output> history = new History<>();
-        private final int[] pendingIndexByClient = NO_PENDING_OPERATIONS.clone();
+        private final int[] pendingIndexByClient = {-1, -1, -1, -1};
         /** The id of each client in the history. A client gets a new id after an operation that never returns. */
         private final int[] clientIds = {0, 1, 2, 3};
 
-        private final List<Optional<Rope>> valueByKey = new ArrayList<>(List.of(Optional.empty(), Optional.empty()));
+        private final Map<String, Optional<Rope>> values = new HashMap<>();
 
         Store(KvModel model) {
             this.model = model;
@@ -100,29 +99,17 @@ class BruteForceComparisonTest {
         private void finishOperation(ClientEvent event) {
             int operation = pendingIndexByClient[event.client()];
             Input input = history.operations().get(operation).input();
-            int key = input.key().equals("k0") ? 0 : 1;
-            Optional<Rope> state = valueByKey.get(key);
-            if (event.outcome() != Outcome.REFUSED && event.outcome() != Outcome.NO_RETURN_WITHOUT_EFFECT) {
-                valueByKey.set(key, model.step(state, input, Optional.empty()).orElseThrow());
-            }
+            boolean hasEffect =
+                    event.outcome() != Outcome.REFUSED && event.outcome() != Outcome.NO_RETURN_WITHOUT_EFFECT;
+            Output correct = HistoryGenerator.execute(input, hasEffect ? values : new HashMap<>(values), model);
             switch (event.outcome()) {
-                case CORRECT -> history.recordReturn(operation, Optional.of(correctOutput(input.kind(), state)), 1);
+                case CORRECT -> history.recordReturn(operation, Optional.of(correct), 1);
                 case ARBITRARY_OUTPUT ->
                     history.recordReturn(operation, Optional.of(arbitraryOutput(input.kind(), event.value())), 1);
                 case UNKNOWN_OUTPUT -> history.recordReturn(operation, Optional.empty(), 1);
                 case REFUSED -> history.recordReturn(operation, Optional.of(new KvModel.Refused("too large")), 1);
                 case NO_RETURN_WITH_EFFECT, NO_RETURN_WITHOUT_EFFECT -> clientIds[event.client()] += 4;
             }
-        }
-
-        private Output correctOutput(Kind kind, Optional<Rope> state) {
-            return switch (kind) {
-                case GET ->
-                    state.<Output>map(text -> new KvModel.Found(text.toString()))
-                            .orElse(new KvModel.NoSuchKey());
-                case PUT, APPEND -> new KvModel.Done();
-                case DELETE -> state.isPresent() ? new KvModel.Done() : new KvModel.NoSuchKey();
-            };
         }
 
         private static Output arbitraryOutput(Kind kind, String value) {
@@ -202,8 +189,7 @@ class BruteForceComparisonTest {
     void verdictsAreTheSameForRegisters(@ForAll("numbers") List<Integer> numbers) {
         RegisterModel model = new RegisterModel();
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
-        int[] pendingIndexByClient = new int[4];
-        Arrays.fill(pendingIndexByClient, -1);
+        int[] pendingIndexByClient = {-1, -1, -1, -1};
         Optional<Long> state = Optional.empty();
         for (int number : numbers) {
             int client = number % 4;

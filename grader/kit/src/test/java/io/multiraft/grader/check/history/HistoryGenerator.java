@@ -91,7 +91,8 @@ record HistoryGenerator(
                         : roll < gets + puts + deletes ? Input.delete(key) : Input.append(key, value);
     }
 
-    private static Output execute(Input input, Map<String, Optional<Rope>> store, KvModel model) {
+    /** Changes {@code store}, and returns the correct output. */
+    static Output execute(Input input, Map<String, Optional<Rope>> store, KvModel model) {
         Optional<Rope> state = store.getOrDefault(input.key(), Optional.empty());
         store.put(input.key(), model.step(state, input, Optional.empty()).orElseThrow());
         return switch (input.kind()) {
