@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -63,17 +61,14 @@ final class ListedEvents {
     ListedEvents(List<String> listed, JsonNode timeline) {
         this.listed = listed;
         this.timeline = timeline;
-        List<Integer> marked = items(timeline, "keyEvents").map(JsonNode::asInt).toList();
+        List<Integer> marked =
+                timeline.path("keyEvents").valueStream().map(JsonNode::asInt).toList();
         for (int index = 0; index < timeline.path("events").size(); index++) {
             JsonNode event = timeline.path("events").get(index);
             for (JsonNode words : event.path("sentences")) {
                 sentences.add(new Sentence(words.asString(), event.has("lane"), marked.contains(index)));
             }
         }
-    }
-
-    private static Stream<JsonNode> items(JsonNode parent, String name) {
-        return StreamSupport.stream(parent.path(name).spliterator(), false);
     }
 
     /** What the list or the page lacks for a finding with these arguments; empty if the test describes no events. */
@@ -108,7 +103,8 @@ final class ListedEvents {
 
     /** Each step of the test is then about this node, even one that only lets time pass. */
     private boolean isOnlyNodeUnderTest(Subject subject) {
-        return items(timeline, "lanes")
+        return timeline.path("lanes")
+                .valueStream()
                 .filter(lane -> !lane.path("role").asString().equals("test"))
                 .map(lane -> lane.path("name").asString())
                 .toList()
@@ -116,7 +112,8 @@ final class ListedEvents {
     }
 
     private boolean hasSentMessage(Subject subject) {
-        return items(timeline, "messages")
+        return timeline.path("messages")
+                .valueStream()
                 .map(message -> timeline.path("lanes").path(message.path("from").asInt()))
                 .anyMatch(lane -> lane.path("name").asString().equals(subject.name()));
     }

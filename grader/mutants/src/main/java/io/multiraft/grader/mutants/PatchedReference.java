@@ -2,6 +2,7 @@
 package io.multiraft.grader.mutants;
 
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
+import com.google.common.io.MoreFiles;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
@@ -127,7 +128,7 @@ public final class PatchedReference {
         Deque<Path> unvisited = new ArrayDeque<>(files.keySet());
         while (!unvisited.isEmpty()) {
             Path used = unvisited.remove();
-            Pattern use = Pattern.compile("\\b" + typeName(used) + "\\b");
+            Pattern use = Pattern.compile("\\b" + MoreFiles.getNameWithoutExtension(used) + "\\b");
             for (Path file : javaFiles(used.getParent())) {
                 if (files.containsKey(file)) {
                     continue;
@@ -151,10 +152,6 @@ public final class PatchedReference {
         return files.stream()
                 .map(file -> file.replace(".java", "").replace(File.separatorChar, '.'))
                 .anyMatch(type -> source.contains("import " + type + ";") || source.contains("import " + type + "."));
-    }
-
-    private static String typeName(Path file) {
-        return file.getFileName().toString().replace(".java", "");
     }
 
     private static List<Path> javaFiles(Path folder) {

@@ -13,93 +13,51 @@ import io.multiraft.grader.testing.PatchFixture;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Correct variants pass runs with situations that only few seeds produce. */
 @Tag("release")
 class RareRunsTest {
     private static final Path HOME = PatchFixture.home();
 
-    @Test
-    void aFollowerMayCrashBetweenACompactionAndItsReply() throws Exception {
-        RunOutcome outcome = run("only-voter-leads-at-once", "preVoteUnderRandomFaults", 93747774690626L);
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # A follower may crash between a compaction and its reply.
+            only-voter-leads-at-once, preVoteUnderRandomFaults, 93747774690626
+            # A scripted candidate has a higher term than its last entry.
+            validates-messages, aServerFollowsFigure2WhenItReplicatesEntries, 21948978456948
+            # A client that queries at its start gets no configuration from crashed servers.
+            client-queries-config-at-start, aRoutingClientKeepsQueryingUntilTheDeadline, 1
+            # A client that waits for a configuration is not idle.
+            client-backoff-grows, aClientFindsTheRightGroupInEveryOrderOfEvents, 148636692173322
+            # A leader that starts over after each heartbeat gets conflict hints.
+            one-request-at-a-time, aServerFollowsFigure2WhenItReplicatesEntries, 230484070011227
+            # A leader may step down while a read waits for a majority.
+            leader-lease, aLeaderConfirmsItsLeadershipForEachRead, 1
+            leader-lease, aNewLeaderServesReadsOnlyAfterItHasCommittedAnEntryOfItsTerm, 1
+            # A group without buckets need not learn its commit index after a restart.
+            commit-index-starts-at-zero, commandsTakeEffectOnceInTheOwningGroupUnderRandomFaults, 216025820922691
+            # A leader may step down although old requests are still answered.
+            v-leader-steps-down-early, aServerFollowsFigure2InEveryElection, 203271994622506
+            """)
+    void theVariantPasses(String variant, String test, long seed) throws BadPatchException {
+        assertThat(run(variant, test, seed)).isInstanceOf(RunOutcome.Passed.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            client-stays-after-timeout, aClientTriesOtherServersIfOneDoesNotReply, [CLIENT_HELD_BY_SERVERS]
+            client-waits-only-for-backoff, aClientTriesOtherServersIfOneDoesNotReply, [CLIENT_RETRIES_EARLY]
+            client-treats-each-reply-differently, aClientFindsTheLeaderOfEachGroupAndItsSuccessor, '[ROUTING_HELD_BY_SERVERS, ROUTING_HELD_BY_GROUP]'
+            routing-client-waits-only-for-backoff, aClientFindsTheLeaderOfEachGroupAndItsSuccessor, [ROUTING_RETRIES_EARLY]
+            """)
+    void aClientThatCanGetStuckOrRetriesEarlyPassesWithWarnings(String variant, String test, String warnings)
+            throws BadPatchException {
+        RunOutcome outcome = run(variant, test, 1);
 
         assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
-    }
-
-    @Test
-    void aScriptedCandidateHasAHigherTermThanItsLastEntry() throws Exception {
-        assertThat(run("validates-messages", "aServerFollowsFigure2WhenItReplicatesEntries", 21948978456948L))
-                .isInstanceOf(RunOutcome.Passed.class);
-    }
-
-    @Test
-    void aClientThatQueriesAtItsStartGetsNoConfigurationFromCrashedServers() throws Exception {
-        assertThat(run("client-queries-config-at-start", "aRoutingClientKeepsQueryingUntilTheDeadline", 1))
-                .isInstanceOf(RunOutcome.Passed.class);
-    }
-
-    @Test
-    void aClientThatWaitsForAConfigurationIsNotIdle() throws Exception {
-        RunOutcome outcome =
-                run("client-backoff-grows", "aClientFindsTheRightGroupInEveryOrderOfEvents", 148636692173322L);
-
-        assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
-    }
-
-    @Test
-    void aLeaderThatStartsOverAfterEachHeartbeatGetsConflictHints() throws Exception {
-        RunOutcome outcome =
-                run("one-request-at-a-time", "aServerFollowsFigure2WhenItReplicatesEntries", 230484070011227L);
-
-        assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
-    }
-
-    @Test
-    void aLeaderMayStepDownWhileAReadWaitsForAMajority() throws Exception {
-        assertThat(run("leader-lease", "aLeaderConfirmsItsLeadershipForEachRead", 1))
-                .isInstanceOf(RunOutcome.Passed.class);
-        assertThat(run("leader-lease", "aNewLeaderServesReadsOnlyAfterItHasCommittedAnEntryOfItsTerm", 1))
-                .isInstanceOf(RunOutcome.Passed.class);
-    }
-
-    @Test
-    void aGroupWithoutBucketsNeedNotLearnItsCommitIndexAfterARestart() throws Exception {
-        RunOutcome outcome = run(
-                "commit-index-starts-at-zero",
-                "commandsTakeEffectOnceInTheOwningGroupUnderRandomFaults",
-                216025820922691L);
-
-        assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
-    }
-
-    @Test
-    void aLeaderMayStepDownAlthoughOldRequestsAreStillAnswered() throws Exception {
-        assertThat(run("v-leader-steps-down-early", "aServerFollowsFigure2InEveryElection", 203271994622506L))
-                .isInstanceOf(RunOutcome.Passed.class);
-    }
-
-    @Test
-    void aClientThatCanGetStuckGetsWarningsAndPasses() throws Exception {
-        RunOutcome ofLab2 = run("client-stays-after-timeout", "aClientTriesOtherServersIfOneDoesNotReply", 1);
-        RunOutcome ofLab4 =
-                run("client-treats-each-reply-differently", "aClientFindsTheLeaderOfEachGroupAndItsSuccessor", 1);
-
-        assertThat(List.of(ofLab2, ofLab4)).hasOnlyElementsOfType(RunOutcome.Passed.class);
-        assertThat(Warning.in(ofLab2.totals().coverage())).containsExactly(Warning.CLIENT_HELD_BY_SERVERS);
-        assertThat(Warning.in(ofLab4.totals().coverage()))
-                .containsExactly(Warning.ROUTING_HELD_BY_SERVERS, Warning.ROUTING_HELD_BY_GROUP);
-    }
-
-    @Test
-    void aClientThatEndsItsAttemptsEarlyGetsAWarningAndPasses() throws Exception {
-        RunOutcome ofLab2 = run("client-waits-only-for-backoff", "aClientTriesOtherServersIfOneDoesNotReply", 1);
-        RunOutcome ofLab4 =
-                run("routing-client-waits-only-for-backoff", "aClientFindsTheLeaderOfEachGroupAndItsSuccessor", 1);
-
-        assertThat(List.of(ofLab2, ofLab4)).hasOnlyElementsOfType(RunOutcome.Passed.class);
-        assertThat(Warning.in(ofLab2.totals().coverage())).containsExactly(Warning.CLIENT_RETRIES_EARLY);
-        assertThat(Warning.in(ofLab4.totals().coverage())).containsExactly(Warning.ROUTING_RETRIES_EARLY);
+        assertThat(Warning.in(outcome.totals().coverage())).hasToString(warnings);
     }
 
     private static RunOutcome run(String variant, String testName, long seed) throws BadPatchException {

@@ -7,10 +7,13 @@ import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.mutants.EvaluationPlan;
+import io.multiraft.grader.mutants.PartialCompiler;
 import io.multiraft.grader.mutants.PatchRunner;
 import io.multiraft.grader.mutants.generated.MutationResult.Outcome;
 import io.multiraft.grader.run.RunOutcome;
 import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.skeleton.Skeleton.ReferenceFile;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class MutationEvaluation implements AutoCloseable {
     private final PatchRunner runner;
     private final Path home;
-    private final Map<String, MutationCompiler> compilers = new ConcurrentHashMap<>();
+    private final PartialCompiler compiler = new PartialCompiler();
     private final TemporaryFolder folder = new TemporaryFolder("lab-generated");
 
     /** For each method, the runs that have killed one of its mutants. They are likely to kill the next one, too. */
@@ -39,17 +42,37 @@ final class MutationEvaluation implements AutoCloseable {
     /** Evaluates {@code mutation}. Several threads may call this at the same time. */
     MutationResult evaluate(Mutation mutation) {
         Path target = folder.path().resolve(mutation.id().replace(':', '-'));
-        MutationCompiler compiler = compilers.computeIfAbsent(
-                mutation.labOfPackage(),
-                lab -> new MutationCompiler(
-                        runner.original().layers().get(Layer.firstOf(lab)), Skeleton.referenceFiles(home, lab)));
+
         try {
-            Optional<CompiledPackage> compiled = FileAccess.unchecked(() -> compiler.compile(mutation, target));
+            Optional<CompiledPackage> compiled = FileAccess.unchecked(() -> compile(mutation, target));
             return compiled.map(classes -> test(mutation, runner.original().with(classes)))
                     .orElseGet(() -> new MutationResult(mutation.id(), Outcome.NOT_COMPILED, ""));
         } finally {
             FileAccess.deleteFolder(target);
         }
+    }
+
+    /**
+     * Writes the mutated package into the empty folder {@code target}; returns nothing if it does not compile. A mutation
+     * changes no signature, so only its file is compiled again.
+     */
+    private Optional<CompiledPackage> compile(Mutation mutation, Path target) throws IOException {
+        boolean isConstant = mutation.member().matches(".*\\.[A-Z0-9_]+");
+        List<Path> units = new ArrayList<>();
+        for (ReferenceFile source : Skeleton.referenceFiles(home, mutation.labOfPackage())) {
+            boolean isMutated = source.path().equals(mutation.file().path());
+            // the compiler copies constants into the classes that use them
+            if (isMutated || (isConstant && source.source().contains(mutation.member()))) {
+                Path unit = target.resolve(Path.of(source.path()).getFileName());
+                FileAccess.write(unit, isMutated ? mutation.mutatedSource() : source.source());
+                units.add(unit);
+            }
+        }
+        CompiledPackage original = runner.original().layers().get(Layer.firstOf(mutation.labOfPackage()));
+        Path classes = target.resolve("classes");
+        return compiler.compile(original, units, classes)
+                ? Optional.of(new CompiledPackage(classes.toString(), original.packageName()))
+                : Optional.empty();
     }
 
     private MutationResult test(Mutation mutation, CompiledLayers classes) {
@@ -75,7 +98,7 @@ final class MutationEvaluation implements AutoCloseable {
 
     @Override
     public void close() {
-        compilers.values().forEach(MutationCompiler::close);
+        compiler.close();
         folder.close();
     }
 }
