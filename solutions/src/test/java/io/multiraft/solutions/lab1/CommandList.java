@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.solutions.lab1;
 
+import static io.multiraft.solutions.Cursors.readAll;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.raft.Snapshot;
 import io.multiraft.raft.StateMachine;
-import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.Storage;
-import io.multiraft.storage.StoredRecord;
 import io.multiraft.storage.WriteBatch;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -65,13 +64,8 @@ final class CommandList implements StateMachine {
     }
 
     List<String> commands() {
-        List<String> commands = new ArrayList<>();
-        try (Cursor records = storage.scan(KEYSPACE, COMMAND, ByteString.EMPTY)) {
-            while (records.hasNext()) {
-                StoredRecord stored = records.next();
-                commands.add(stored.value().toStringUtf8());
-            }
-        }
-        return commands;
+        return readAll(storage.scan(KEYSPACE, COMMAND, ByteString.EMPTY)).stream()
+                .map(stored -> stored.value().toStringUtf8())
+                .toList();
     }
 }

@@ -11,10 +11,10 @@ import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.WriteBatch;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
@@ -98,8 +98,7 @@ class PersistentStateTest {
         state.saveEntries(3, entries(1));
         assertThatThrownBy(() -> loadedLog(1))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("index 3")
-                .hasMessageContaining("follows index 1");
+                .hasMessageContainingAll("index 3", "follows index 1");
     }
 
     @Test
@@ -121,8 +120,7 @@ class PersistentStateTest {
         state.saveEntries(1, entries(2));
         assertThatThrownBy(() -> loadedLog(1))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("term 2")
-                .hasMessageContaining("is 1");
+                .hasMessageContainingAll("term 2", "is 1");
     }
 
     @Test
@@ -162,10 +160,6 @@ class PersistentStateTest {
     }
 
     private static List<LogEntry> entries(int... terms) {
-        List<LogEntry> entries = new ArrayList<>();
-        for (int term : terms) {
-            entries.add(entry(term, "c"));
-        }
-        return entries;
+        return IntStream.of(terms).mapToObj(term -> entry(term, "c")).toList();
     }
 }

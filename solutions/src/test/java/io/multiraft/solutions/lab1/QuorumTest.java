@@ -5,22 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
+import net.jqwik.api.GenerationMode;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
-import org.junit.jupiter.api.Test;
 
 class QuorumTest {
-
-    @Test
-    void majoritiesOfSmallGroups() {
-        assertThat(IntStream.rangeClosed(1, 7).map(Quorum::majority)).containsExactly(1, 2, 2, 3, 3, 4, 4);
-    }
-
-    @Property(seed = "20261125")
+    @Property(seed = "20261125", generation = GenerationMode.EXHAUSTIVE)
     void twoMajoritiesAlwaysShareAMember(@ForAll @IntRange(min = 1, max = 1000) int members) {
         assertThat(2 * Quorum.majority(members)).isGreaterThan(members);
         assertThat(2 * (Quorum.majority(members) - 1)).isLessThanOrEqualTo(members);

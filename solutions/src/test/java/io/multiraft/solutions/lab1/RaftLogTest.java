@@ -10,6 +10,7 @@ import io.multiraft.raft.rpc.LogEntry;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -269,11 +270,7 @@ class RaftLogTest {
     }
 
     private static List<LogEntry> entries(int... terms) {
-        List<LogEntry> entries = new ArrayList<>();
-        for (int term : terms) {
-            entries.add(entry(term, 1));
-        }
-        return entries;
+        return IntStream.of(terms).mapToObj(term -> entry(term, 1)).toList();
     }
 
     private static RaftLog logOf(int... terms) {

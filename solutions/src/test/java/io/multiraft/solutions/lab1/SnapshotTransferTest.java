@@ -40,8 +40,7 @@ class SnapshotTransferTest {
             InstallSnapshotRequest chunk = sender.chunkToSend(NOW_MICROS);
             assertThat(chunk.getSerializedSize() <= maxBytes + 40 || chunk.getRecordsCount() == 1)
                     .isTrue();
-            boolean complete = receiver.addChunkAndCheckComplete(chunk);
-            if (complete) {
+            if (receiver.addChunkAndCheckComplete(chunk)) {
                 break;
             }
             if (chunkIndex < isChunkDeliveredTwice.size() && isChunkDeliveredTwice.get(chunkIndex)) {
@@ -58,18 +57,17 @@ class SnapshotTransferTest {
     void aRestartedReceiverStartsAgainWithTheFirstChunk() {
         fill(List.of(50, 50, 50, 50));
         SnapshotSender sender = sender(7, 60);
-        receiver.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS));
+        deliver(sender, receiver);
         sender.moveTo(receiver.nextOffset());
-        receiver.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS));
+        deliver(sender, receiver);
         sender.moveTo(receiver.nextOffset());
 
         SnapshotReceiver restarted = new SnapshotReceiver(target);
         assertThat(received()).isEmpty();
-        assertThat(restarted.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS)))
-                .isFalse();
+        assertThat(deliver(sender, restarted)).isFalse();
         assertThat(restarted.nextOffset()).isZero();
         sender.moveTo(0);
-        while (!restarted.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS))) {
+        while (!deliver(sender, restarted)) {
             sender.moveTo(restarted.nextOffset());
         }
         assertThat(received()).hasSize(4);
@@ -79,16 +77,14 @@ class SnapshotTransferTest {
     void aChunkOfAnotherSnapshotDiscardsThePartialSnapshot() {
         fill(List.of(50, 50));
         SnapshotSender first = sender(7, 60);
-        receiver.addChunkAndCheckComplete(first.chunkToSend(NOW_MICROS));
+        deliver(first, receiver);
         first.moveTo(1);
 
         fill(List.of(50, 50, 50));
         SnapshotSender second = sender(9, 60);
-        assertThat(receiver.addChunkAndCheckComplete(second.chunkToSend(NOW_MICROS)))
-                .isFalse();
+        assertThat(deliver(second, receiver)).isFalse();
         assertThat(received()).hasSize(1);
-        assertThat(receiver.addChunkAndCheckComplete(first.chunkToSend(NOW_MICROS)))
-                .isFalse();
+        assertThat(deliver(first, receiver)).isFalse();
         assertThat(receiver.nextOffset()).isZero();
         assertThat(received()).isEmpty();
     }
@@ -97,20 +93,18 @@ class SnapshotTransferTest {
     void aSnapshotIsNotAffectedByLaterWrites() {
         fill(List.of(50, 50));
         SnapshotSender sender = sender(7, 60);
-        receiver.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS));
+        deliver(sender, receiver);
         source.write(
                 Durability.RELAXED,
                 WriteBatch.builder().clear(StateMachine.KEYSPACE).build());
         sender.moveTo(receiver.nextOffset());
-        assertThat(receiver.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS)))
-                .isTrue();
+        assertThat(deliver(sender, receiver)).isTrue();
         assertThat(received()).hasSize(2);
     }
 
     @Test
     void anEmptySnapshotIsASingleChunk() {
-        assertThat(receiver.addChunkAndCheckComplete(sender(7, 60).chunkToSend(NOW_MICROS)))
-                .isTrue();
+        assertThat(deliver(sender(7, 60), receiver)).isTrue();
     }
 
     @Test
@@ -132,6 +126,11 @@ class SnapshotTransferTest {
         assertThat(sender.isOverdue(1_300_000)).isTrue();
         sender.chunkToSend(1_300_000);
         assertThat(sender.isOverdue(1_400_000)).isFalse();
+    }
+
+    /** Returns whether the snapshot is complete with the current chunk of {@code from}. */
+    private static boolean deliver(SnapshotSender from, SnapshotReceiver to) {
+        return to.addChunkAndCheckComplete(from.chunkToSend(NOW_MICROS));
     }
 
     private void fill(List<Integer> sizes) {

@@ -9,6 +9,7 @@ import io.multiraft.host.storage.LevelDbStorage;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.host.transport.TransportLimits;
 import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.Operation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +82,8 @@ class AcknowledgedWritesTest {
             return CompletableFuture.completedFuture(null);
         }
         String token = SyncTrackingStorage.token(lastToken.incrementAndGet());
-        return cluster.append(client, "key-" + client, token, result -> checkIsSynced(token, result, acknowledged))
+        return cluster.execute(client, Operation.APPEND, "key-" + client, token)
+                .thenAccept(result -> checkIsSynced(token, result, acknowledged))
                 .thenComposeAsync(done -> writeRemaining(cluster, client, remaining - 1, acknowledged));
     }
 

@@ -3,6 +3,7 @@ package io.multiraft.solutions.lab2;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.testing.Polling;
@@ -25,10 +26,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * Damages a file of a crashed server: the last segment of the write-ahead log that {@link LevelDbStorage} keeps in the
@@ -53,25 +55,16 @@ class DamagedServerTest {
     private int lastToken;
 
     /** The storage engine that opens the data directories. */
-    enum Engine {
-        NATIVE_IF_AVAILABLE {
-            @Override
-            DurableStorage open(Path path, NodeIdentity identity) throws DataDirectoryException {
-                return LevelDbStorage.open(path, identity, notice -> {});
-            }
-        },
-        PURE_JAVA {
-            @Override
-            DurableStorage open(Path path, NodeIdentity identity) throws DataDirectoryException {
-                return PureJavaLevelDb.open(path, identity);
-            }
-        };
-
-        abstract DurableStorage open(Path path, NodeIdentity identity) throws DataDirectoryException;
+    interface Engine {
+        DurableStorage open(Path path, NodeIdentity identity) throws DataDirectoryException;
     }
 
+    static final List<Named<Engine>> ENGINES = List.of(
+            named("native if available", (path, identity) -> LevelDbStorage.open(path, identity, notice -> {})),
+            named("pure Java", PureJavaLevelDb::open));
+
     @ParameterizedTest
-    @EnumSource
+    @FieldSource("ENGINES")
     void aDamagedServerCatchesUpOrRefusesToStartAndNeverServesWrongData(Engine engine) throws Exception {
         Random random = new Random(5);
         int refused = 0;

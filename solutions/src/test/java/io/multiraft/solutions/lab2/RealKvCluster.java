@@ -36,7 +36,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Three reference servers and their clients in this process, with real network connections and disks. */
@@ -137,14 +136,6 @@ final class RealKvCluster implements AutoCloseable {
     CompletableFuture<KvResult> execute(int number, Operation operation, String key, String value) {
         KvCommand command = KvCommands.command(operation, key, value);
         return clients.call(number, (client, onResult) -> client.execute(command, onResult));
-    }
-
-    /**
-     * Executes an Append on client {@code number}. Passes the result to {@code onResult} before the returned future
-     * completes.
-     */
-    CompletableFuture<KvResult> append(int number, String key, String value, Consumer<KvResult> onResult) {
-        return execute(number, Operation.APPEND, key, value).whenComplete((result, error) -> onResult.accept(result));
     }
 
     /** All failures that the hosts have reported. */

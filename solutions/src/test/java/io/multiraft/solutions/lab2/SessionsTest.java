@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.solutions.lab2;
 
+import static io.multiraft.solutions.Cursors.readAll;
+import static io.multiraft.storage.Keys.ofText;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.service.Outcome;
 import io.multiraft.service.PrefixedStorage;
 import io.multiraft.service.record.Session;
-import io.multiraft.storage.Cursor;
-import io.multiraft.storage.Keys;
 import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.StoredRecord;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import net.jqwik.api.ForAll;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionsTest {
     private final MemoryStorage storage = new MemoryStorage(MemoryStorage.Image.EMPTY);
-    private final Sessions sessions = new Sessions(new PrefixedStorage(storage, "data", Keys.ofText("session/")));
+    private final Sessions sessions = new Sessions(new PrefixedStorage(storage, "data", ofText("session/")));
 
     @Test
     void aNewCommandIsNotADuplicate() {
@@ -31,7 +30,7 @@ class SessionsTest {
 
     @Test
     void aDuplicateGetsTheRecordedReply() {
-        assertThat(Sessions.checkDuplicate(Optional.of(session(4, "x")), 4)).contains(new Outcome.Replied(bytes("x")));
+        assertThat(Sessions.checkDuplicate(Optional.of(session(4, "x")), 4)).contains(new Outcome.Replied(ofText("x")));
     }
 
     @Test
@@ -42,11 +41,11 @@ class SessionsTest {
     @Property(seed = "20261125")
     void clientsAndScopesAreDistinguishedByAll64Bits(@ForAll long id, @ForAll long otherId) {
         Sessions fresh = new Sessions(
-                new PrefixedStorage(new MemoryStorage(MemoryStorage.Image.EMPTY), "data", Keys.ofText("session/")));
-        fresh.recordReply(7, id, 1, bytes("first"));
-        fresh.recordReply(8, id, 2, bytes("second"));
+                new PrefixedStorage(new MemoryStorage(MemoryStorage.Image.EMPTY), "data", ofText("session/")));
+        fresh.recordReply(7, id, 1, ofText("first"));
+        fresh.recordReply(8, id, 2, ofText("second"));
         if (otherId != id) {
-            fresh.recordReply(7, otherId, 3, bytes("third"));
+            fresh.recordReply(7, otherId, 3, ofText("third"));
         }
         assertThat(fresh.find(7, id)).contains(session(1, "first"));
         assertThat(fresh.find(8, id)).contains(session(2, "second"));
@@ -55,36 +54,36 @@ class SessionsTest {
 
     @Test
     void idsThatDifferOnlyInTheirHigh32BitsAreDifferentClients() {
-        sessions.recordReply(0, 5, 1, bytes("a"));
+        sessions.recordReply(0, 5, 1, ofText("a"));
         assertThat(sessions.find(0, 5 + (1L << 32))).isEmpty();
     }
 
     @Test
     void mergingSessionsKeepsTheNewerOne() {
-        sessions.recordReply(1, 10, 3, bytes("ten"));
-        sessions.recordReply(1, -11, 8, bytes("eleven"));
-        sessions.recordReply(2, 10, 4, bytes("newer"));
-        sessions.recordReply(2, -11, 7, bytes("older"));
-        list(1, ByteString.EMPTY).forEach(session -> sessions.merge(2, session));
+        sessions.recordReply(1, 10, 3, ofText("ten"));
+        sessions.recordReply(1, -11, 8, ofText("eleven"));
+        sessions.recordReply(2, 10, 4, ofText("newer"));
+        sessions.recordReply(2, -11, 7, ofText("older"));
+        readAll(sessions.scan(1, ByteString.EMPTY)).forEach(session -> sessions.merge(2, session));
         assertThat(sessions.find(2, 10)).contains(session(4, "newer"));
         assertThat(sessions.find(2, -11)).contains(session(8, "eleven"));
-        assertThat(list(2, ByteString.EMPTY)).hasSize(2);
+        assertThat(readAll(sessions.scan(2, ByteString.EMPTY))).hasSize(2);
     }
 
     @Test
     void aScanResumesFromAGivenKey() {
-        sessions.recordReply(1, 10, 1, bytes("a"));
-        sessions.recordReply(1, 20, 1, bytes("b"));
-        sessions.recordReply(1, -1, 1, bytes("c"));
-        List<StoredRecord> all = list(1, ByteString.EMPTY);
+        sessions.recordReply(1, 10, 1, ofText("a"));
+        sessions.recordReply(1, 20, 1, ofText("b"));
+        sessions.recordReply(1, -1, 1, ofText("c"));
+        List<StoredRecord> all = readAll(sessions.scan(1, ByteString.EMPTY));
         assertThat(all).hasSize(3);
-        assertThat(list(1, all.get(1).key())).isEqualTo(all.subList(1, 3));
+        assertThat(readAll(sessions.scan(1, all.get(1).key()))).isEqualTo(all.subList(1, 3));
     }
 
     @Test
     void dropDeletesTheSessionsOfOneScopeOnly() {
         for (long scope : new long[] {-1, 0, 1, 255, 256}) {
-            sessions.recordReply(scope, 1, 1, bytes("a"));
+            sessions.recordReply(scope, 1, 1, ofText("a"));
         }
         sessions.drop(255);
         assertThat(sessions.find(255, 1)).isEmpty();
@@ -95,19 +94,10 @@ class SessionsTest {
         assertThat(sessions.find(-1, 1)).isEmpty();
     }
 
-    private List<StoredRecord> list(long scope, ByteString from) {
-        List<StoredRecord> records = new ArrayList<>();
-        try (Cursor cursor = sessions.scan(scope, from)) {
-            cursor.forEachRemaining(records::add);
-        }
-        return records;
-    }
-
     private static Session session(long sequence, String reply) {
-        return Session.newBuilder().setSequence(sequence).setReply(bytes(reply)).build();
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
+        return Session.newBuilder()
+                .setSequence(sequence)
+                .setReply(ofText(reply))
+                .build();
     }
 }

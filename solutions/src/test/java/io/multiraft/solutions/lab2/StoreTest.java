@@ -23,30 +23,15 @@ class StoreTest {
     private final AppliedState state = new AppliedState(new MemoryStorage(MemoryStorage.Image.EMPTY));
 
     @Test
-    void anInvalidCommandGetsABadCommandReply() {
-        KvReply bad = error(ErrorCode.BAD_COMMAND);
+    void anInvalidCommandGetsABadCommandReply() throws InvalidProtocolBufferException {
+        KvReply bad = KvReply.newBuilder().setError(ErrorCode.BAD_COMMAND).build();
         KvCommand garbage = store.decode(ByteString.copyFrom(new byte[] {1, 2, 3}));
         KvCommand unknown = KvCommand.newBuilder().setOperationValue(17).build();
         for (KvCommand command : List.of(garbage, unknown)) {
-            assertThat(decode(store.execute(command, state).reply())).isEqualTo(bad);
-            assertThat(decode(store.read(command, state))).isEqualTo(bad);
+            assertThat(KvReply.parseFrom(store.execute(command, state).reply())).isEqualTo(bad);
+            assertThat(KvReply.parseFrom(store.read(command, state))).isEqualTo(bad);
         }
-        assertThat(read(Operation.PUT, "k")).isEqualTo(bad);
-    }
-
-    private KvReply read(Operation operation, String key) {
-        return decode(store.read(command(operation, key, ""), state));
-    }
-
-    private static KvReply error(ErrorCode code) {
-        return KvReply.newBuilder().setError(code).build();
-    }
-
-    private static KvReply decode(ByteString reply) {
-        try {
-            return KvReply.parseFrom(reply);
-        } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError(e);
-        }
+        assertThat(KvReply.parseFrom(store.read(command(Operation.PUT, "k", ""), state)))
+                .isEqualTo(bad);
     }
 }

@@ -15,7 +15,6 @@ import io.multiraft.config.rpc.ErrorCode;
 import io.multiraft.solutions.MemoryState;
 import io.multiraft.storage.Keys;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -25,10 +24,10 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 class ConfigHistoryTest {
+    private final TestServer server = new TestServer(10);
 
     @Test
     void aNewClusterHasOnlyVersion0() {
-        TestServer server = new TestServer(10);
         assertThat(server.latest()).isEqualTo(Config.initial(10));
         assertThat(server.config(0)).isEqualTo(Config.initial(10));
         assertThat(server.find(1)).isEmpty();
@@ -36,7 +35,6 @@ class ConfigHistoryTest {
 
     @Test
     void everyExistingVersionCanBeQueriedAndNoOther() {
-        TestServer server = new TestServer(10);
         server.execute(ConfigCommands.join(groups(1)));
         server.execute(ConfigCommands.join(groups(2)));
         assertThat(server.config(0)).isEqualTo(Config.initial(10));
@@ -50,7 +48,6 @@ class ConfigHistoryTest {
 
     @Test
     void aChangeWritesOnlyTheNewVersion() {
-        TestServer server = new TestServer(10);
         for (long gid = 1; gid <= 20; gid++) {
             server.execute(ConfigCommands.join(groups(gid)));
         }
@@ -61,7 +58,6 @@ class ConfigHistoryTest {
 
     @Test
     void theNumberOfBucketsCannotBeChanged() {
-        TestServer server = new TestServer(10);
         server.execute(ConfigCommands.join(groups(1)));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new TestServer(20, server.state.content()))
@@ -72,7 +68,6 @@ class ConfigHistoryTest {
     @Test
     void theFirstCommandDeterminesTheNumberOfBucketsEvenIfItIsRefused() {
         ByteString first = TestServer.encode(10, ConfigCommands.leave(List.of(1L)));
-        TestServer server = new TestServer(10);
         assertThat(TestServer.parse(server.executeEncoded(first).reply()).getError())
                 .isEqualTo(ErrorCode.REFUSED);
         assertThatIllegalArgumentException().isThrownBy(() -> new TestServer(20, server.state.content()));
@@ -84,7 +79,6 @@ class ConfigHistoryTest {
 
     @Test
     void aCommandFromAServerWithAnotherNumberOfBucketsIsRefused() {
-        TestServer server = new TestServer(10);
         server.execute(ConfigCommands.join(groups(1)));
         ConfigReply reply =
                 TestServer.parse(server.executeEncoded(TestServer.encode(20, ConfigCommands.join(groups(2))))
@@ -97,7 +91,6 @@ class ConfigHistoryTest {
 
     @Test
     void aCommandWithoutTheNumberOfBucketsIsRefused() {
-        TestServer server = new TestServer(10);
         ConfigReply reply = TestServer.parse(server.executeEncoded(TestServer.encode(0, ConfigCommands.join(groups(1))))
                 .reply());
         assertThat(reply.getError()).isEqualTo(ErrorCode.REFUSED);
@@ -116,44 +109,43 @@ class ConfigHistoryTest {
 
     @Property(tries = 200, seed = "20261125")
     void versionsAreConsecutiveAndNeverChange(@ForAll("commands") List<ConfigCommand> commands) {
-        TestServer server = new TestServer(7);
-        List<Config> history = new ArrayList<>(List.of(server.latest()));
+        TestServer original = new TestServer(7);
+        List<Config> history = new ArrayList<>(List.of(original.latest()));
         for (ConfigCommand command : commands) {
-            server.execute(command);
-            Config latest = server.latest();
+            original.execute(command);
+            Config latest = original.latest();
             if (latest.version() != history.size() - 1) {
                 assertThat(latest.version()).isEqualTo(history.size());
                 history.add(latest);
             }
         }
         for (Config config : history) {
-            assertThat(server.config(config.version())).isEqualTo(config);
+            assertThat(original.config(config.version())).isEqualTo(config);
         }
-        assertThat(server.find(history.size())).isEmpty();
+        assertThat(original.find(history.size())).isEmpty();
     }
 
     @Property(tries = 200, seed = "20261125")
     void aServerRestoredFromASnapshotBehavesLikeTheOriginal(
             @ForAll("commands") List<ConfigCommand> before, @ForAll("commands") List<ConfigCommand> after) {
-        TestServer server = new TestServer(7);
-        before.forEach(server::execute);
-        TestServer restored = new TestServer(7, server.state.content());
+        TestServer original = new TestServer(7);
+        before.forEach(original::execute);
+        TestServer restored = new TestServer(7, original.state.content());
         for (ConfigCommand command : after) {
-            assertThat(restored.execute(command)).isEqualTo(server.execute(command));
+            assertThat(restored.execute(command)).isEqualTo(original.execute(command));
         }
-        assertThat(restored.latest()).isEqualTo(server.latest());
+        assertThat(restored.latest()).isEqualTo(original.latest());
         assertThat(restored.state.content().toMap())
-                .isEqualTo(server.state.content().toMap());
+                .isEqualTo(original.state.content().toMap());
     }
 
     @Provide
     Arbitrary<List<ConfigCommand>> commands() {
         Arbitrary<Long> gid = Arbitraries.longs().between(1, 6);
-        Arbitrary<List<Long>> gids = gid.set().ofMinSize(1).ofMaxSize(3).map(set -> {
-            List<Long> list = new ArrayList<>(set);
-            Collections.sort(list);
-            return list;
-        });
+        Arbitrary<List<Long>> gids = gid.set()
+                .ofMinSize(1)
+                .ofMaxSize(3)
+                .map(set -> set.stream().sorted().toList());
         Arbitrary<ConfigCommand> join = gids.map(each -> ConfigCommands.join(
                 groups(each.stream().mapToLong(Long::longValue).toArray())));
         Arbitrary<ConfigCommand> joinWithoutRebalance =

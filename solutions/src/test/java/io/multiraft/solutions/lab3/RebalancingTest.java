@@ -13,43 +13,36 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which buckets the reference moves. The graded tests of step 3A check that they are as few as possible. */
 class RebalancingTest {
     private final Rebalancer rebalancer = new Rebalancing();
 
-    @Test
-    void theFirstGroupGetsAllBuckets() {
-        assertThat(rebalance("0000000000", 1)).isEqualTo("1111111111");
-    }
-
-    @Test
-    void aSecondGroupGetsHalfOfThem() {
-        assertThat(rebalance("1111111111", 1, 2)).isEqualTo("1111122222");
+    /** Each digit is a gid. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # owners before, groups, owners afterwards
+            0000000000, 1,     1111111111
+            1111111111, 12,    1111122222
+            1111111111, '',    0000000000
+            1112223334, 24,    2242224444
+            000,        12345, 123
+            333,        12345, 312
+            # 3 buckets move, because group 1 keeps four; 4 buckets would move if group 3 got four
+            2222211111, 123,   2223311113
+            """)
+    void bucketsAreDividedEvenlyAmongTheGroups(String before, String groups, String after) {
+        assertThat(rebalancer.rebalance(owners(before), new TreeSet<>(owners(groups))))
+                .isEqualTo(owners(after));
     }
 
     @Test
     void theGroupsWithTheMostBucketsKeepOneMoreThanTheOthers() {
-        // 3 buckets move, because group 1 keeps four; 4 buckets would move if group 3 got four
-        assertThat(rebalance("2222211111", 1, 2, 3)).isEqualTo("2223311113");
         // 1 bucket moves, because group 2 or 3 keeps four; 2 buckets would move if group 1 got four
-        assertThat(countMoves("1122223333", rebalance("1122223333", 1, 2, 3))).isEqualTo(1);
-    }
-
-    @Test
-    void whenTheLastGroupLeavesAllBucketsAreUnassigned() {
-        assertThat(rebalance("1111111111")).isEqualTo("0000000000");
-    }
-
-    @Test
-    void withMoreGroupsThanBucketsSomeGroupsOwnNone() {
-        assertThat(rebalance("000", 1, 2, 3, 4, 5)).isEqualTo("123");
-        assertThat(rebalance("333", 1, 2, 3, 4, 5)).isEqualTo("312");
-    }
-
-    @Test
-    void bucketsOfLeavingGroupsGoToTheRemainingGroups() {
-        assertThat(rebalance("1112223334", 2, 4)).isEqualTo("2242224444");
+        List<Long> before = owners("1122223333");
+        assertThat(countMoves(before, rebalancer.rebalance(before, gids(3)))).isEqualTo(1);
     }
 
     @Test
@@ -80,22 +73,10 @@ class RebalancingTest {
         return new TreeSet<>(LongStream.rangeClosed(1, count).boxed().toList());
     }
 
-    /** Rebalances the buckets. In {@code buckets} and in the result, each digit is the gid of one bucket's owner. */
-    private String rebalance(String buckets, long... gids) {
-        Set<Long> groups = new TreeSet<>(LongStream.of(gids).boxed().toList());
-        StringBuilder digits = new StringBuilder();
-        rebalancer.rebalance(owners(buckets), groups).forEach(digits::append);
-        return digits.toString();
-    }
-
     private static int countMoves(List<Long> before, List<Long> after) {
         return (int) IntStream.range(0, before.size())
                 .filter(bucket -> !before.get(bucket).equals(after.get(bucket)))
                 .count();
-    }
-
-    private static int countMoves(String before, String after) {
-        return countMoves(owners(before), owners(after));
     }
 
     private static List<Long> owners(String digits) {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.solutions.lab4;
 
+import static io.multiraft.solutions.Cursors.readAll;
+import static io.multiraft.storage.Keys.ofText;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.solutions.MemoryState;
-import io.multiraft.storage.Cursor;
 import io.multiraft.storage.StoredRecord;
-import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the storage keys of buckets, and {@link BucketView}, which uses them. */
 class BucketKeysTest {
-    private static final ByteString VALUE = ByteString.copyFromUtf8("value");
+    private static final ByteString VALUE = ofText("value");
 
     /** Random keys, often with bytes that also occur in encoded bucket numbers and in separators. */
     @Provide
@@ -61,7 +61,7 @@ class BucketKeysTest {
                 state.addSession(bystander, "client", 1);
             }
         }
-        state.put(ByteString.copyFromUtf8("status/"), VALUE);
+        state.put(ofText("status/"), VALUE);
         MemoryState expected = new MemoryState();
         state.records().forEach(expected::put);
         new BucketView(state, bucket).put(key, VALUE);
@@ -85,18 +85,18 @@ class BucketKeysTest {
         MemoryState state = new MemoryState();
         BucketView view = new BucketView(state, 3);
         for (String key : List.of("a", "b", "c", "d")) {
-            view.put(ByteString.copyFromUtf8(key), VALUE);
-            new BucketView(state, 4).put(ByteString.copyFromUtf8(key), VALUE);
+            view.put(ofText(key), VALUE);
+            new BucketView(state, 4).put(ofText(key), VALUE);
         }
-        view.deleteRange(ByteString.copyFromUtf8("b"), ByteString.copyFromUtf8("d"));
+        view.deleteRange(ofText("b"), ofText("d"));
         assertThat(records(state, 3))
                 .extracting(each -> each.key().toStringUtf8())
                 .containsExactly("a", "d");
-        view.deleteRange(ByteString.copyFromUtf8("b"), ByteString.EMPTY);
+        view.deleteRange(ofText("b"), ByteString.EMPTY);
         assertThat(records(state, 3))
                 .extracting(each -> each.key().toStringUtf8())
                 .containsExactly("a");
-        view.delete(ByteString.copyFromUtf8("a"));
+        view.delete(ofText("a"));
         assertThat(records(state, 3)).isEmpty();
         assertThat(records(state, 4)).hasSize(4);
     }
@@ -107,10 +107,6 @@ class BucketKeysTest {
 
     /** All records of a bucket. */
     static List<StoredRecord> records(MemoryState state, int bucket) {
-        List<StoredRecord> records = new ArrayList<>();
-        try (Cursor cursor = new BucketReader(state, bucket).scan(ByteString.EMPTY, ByteString.EMPTY)) {
-            cursor.forEachRemaining(records::add);
-        }
-        return records;
+        return readAll(new BucketReader(state, bucket).scan(ByteString.EMPTY, ByteString.EMPTY));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.solutions.lab4;
 
+import static io.multiraft.solutions.Cursors.readAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -11,9 +12,7 @@ import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.State;
 import io.multiraft.solutions.MemoryState;
 import io.multiraft.solutions.lab2.StoreFactory;
-import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Keys;
-import io.multiraft.storage.StoredRecord;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnMessages;
 import io.multiraft.txn.layer.TxnCommands;
@@ -41,14 +40,6 @@ class TxnStoreTest {
     private static TxnRequest prepare(long id, String key) {
         return TxnMessages.prepare(
                 id, List.of(0), Transaction.EMPTY.put(key, "new").operations());
-    }
-
-    private static List<StoredRecord> scan(State scanned, ByteString from, ByteString to) {
-        List<StoredRecord> records = new ArrayList<>();
-        try (Cursor cursor = scanned.scan(from, to)) {
-            cursor.forEachRemaining(records::add);
-        }
-        return records;
     }
 
     @Test
@@ -79,7 +70,7 @@ class TxnStoreTest {
                 }
             }
             assertThat(view.get(from)).isEqualTo(model.get(from));
-            assertThat(scan(view, from, to)).isEqualTo(scan(model, from, to));
+            assertThat(readAll(view.scan(from, to))).isEqualTo(readAll(model.scan(from, to)));
         }
         assertThat(state.records()).containsAllEntriesOf(tables);
     }
