@@ -80,16 +80,11 @@ final class LevelDb implements AutoCloseable {
     }
 
     /**
-     * Opens the database in {@code folder}.
+     * Opens the database in {@code folder}, with a write buffer of at most {@code maxBufferBytes}.
      *
      * @param factory the implementation of LevelDB
      * @throws IOException if the database cannot be opened
      */
-    static LevelDb open(DBFactory factory, Path folder, boolean createIfMissing) throws IOException {
-        return open(factory, folder, createIfMissing, WRITE_BUFFER_BYTES);
-    }
-
-    /** Opens the database with a write buffer of at most {@code maxBufferBytes}. */
     static LevelDb open(DBFactory factory, Path folder, boolean createIfMissing, int maxBufferBytes)
             throws IOException {
         boolean needsSmallBuffer = factory instanceof Iq80DBFactory || !FreeSpace.isAmple(folder.getParent());

@@ -3,63 +3,35 @@ package io.multiraft.host.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.reflect.Reflection;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.WriteBatch;
-import java.io.File;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import org.iq80.leveldb.DB;
-import org.iq80.leveldb.Options;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AbsentKeysTest {
-    static {
-        // The library decides once for the whole JVM whether it maps files, when its factory is first used.
-        LevelDb.pureJavaFactory();
-    }
-
     private static final ByteString KEY = Keys.ofText("key");
     private static final ByteString VALUE = Keys.ofText("value");
     private static final int FLUSH_BYTES = 4_000;
 
-    private LevelDbStorage storage;
-    private int levelDbReads;
+    /** Without value files, with which flushes would read, too. */
+    private static final LevelDbStorage.Limits LIMITS = new LevelDbStorage.Limits(
+            2 * FLUSH_BYTES, FLUSH_BYTES, /* largeValueBytes= */ Integer.MAX_VALUE, LevelDb.WRITE_BUFFER_BYTES);
 
-    private final class CountingFactory extends Iq80DBFactory {
-        @Override
-        public DB open(File path, Options options) throws IOException {
-            DB db = super.open(path, options);
-            return Reflection.newProxy(DB.class, (proxy, method, arguments) -> {
-                levelDbReads += method.getName().equals("get") ? 1 : 0;
-                return method.invoke(db, arguments);
-            });
-        }
-    }
+    private final Multiset<String> calls = HashMultiset.create();
+    private LevelDbStorage storage;
 
     @BeforeEach
     void open(@TempDir Path folder) throws DataDirectoryException {
-        storage = LevelDbStorage.open(
-                folder,
-                new NodeIdentity("test", "1"),
-                warning -> {},
-                new CountingFactory(),
-                // with value files, flushes would read, too
-                new LevelDbStorage.Limits(
-                        2 * FLUSH_BYTES,
-                        FLUSH_BYTES,
-                        /* largeValueBytes= */ Integer.MAX_VALUE,
-                        LevelDb.WRITE_BUFFER_BYTES),
-                new Background(Runnable::run, Runnable::run, Duration.ZERO));
+        storage = TestEngine.openCounting(folder, LIMITS, calls);
         flush();
-        levelDbReads = 0;
+        calls.clear();
     }
 
     @AfterEach
@@ -75,7 +47,7 @@ class AbsentKeysTest {
             }
             flush();
         }
-        assertThat(levelDbReads).isEqualTo(1_000);
+        assertThat(calls.count("get")).isEqualTo(1_000);
     }
 
     @Test
@@ -106,9 +78,9 @@ class AbsentKeysTest {
             assertThat(storage.get("data", Keys.ofLong(key).concat(padding))).isEmpty();
         }
         assertThat(storage.get("data", KEY)).isEmpty();
-        assertThat(levelDbReads).isEqualTo(101);
+        assertThat(calls.count("get")).isEqualTo(101);
         assertThat(storage.get("data", Keys.ofLong(0).concat(padding))).isEmpty();
-        assertThat(levelDbReads).isEqualTo(102);
+        assertThat(calls.count("get")).isEqualTo(102);
     }
 
     private void flush() {

@@ -12,7 +12,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -88,12 +87,13 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aNewerFormatIsRefused() throws Exception {
+    void aNewerFormatIsRefusedAndNotEvenLocked() throws Exception {
         open().close();
-        Path formatFile = folder.resolve("FORMAT");
-        Files.writeString(formatFile, Files.readString(formatFile).replaceFirst("version \\d+", "version 99"));
+        Files.writeString(folder.resolve("FORMAT"), "multi-raft data directory\nversion 99\nanything\n");
+        Files.delete(folder.resolve("LOCK"));
         assertRefused("has format 99, but this program supports formats up to " + Migrations.CURRENT_FORMAT
                 + ": start it with the newer version of the labs that has written it");
+        assertThat(folder.resolve("LOCK")).doesNotExist();
     }
 
     @Test
@@ -179,11 +179,7 @@ class DataDirectoryTest {
         createCrashedDirectory(RECORDS, WriteAheadLog.SEGMENT_BYTES);
         Path segment = segments().getLast();
         int used = usedBytes(Files.readAllBytes(segment));
-        for (int at : new int[] {0, 6, 10, used / 2, used - 10}) {
-            flipBit(segment, at);
-            assertRefused("is corrupt: log/" + segment.getFileName() + " has an invalid checksum");
-            flipBit(segment, at);
-        }
+        assertFlippedBitsAreRefused(segment, "has an invalid checksum", 0, 6, 10, used / 2, used - 10);
         assertRecordCount(RECORDS);
     }
 
@@ -218,15 +214,9 @@ class DataDirectoryTest {
         createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
         List<Path> segments = segments();
         assertThat(segments).hasSize(2);
-        Path first = segments.get(0);
-        Path aside = parent.resolve("aside");
-        Files.move(first, aside);
-        assertThatThrownBy(this::open).hasMessageEndingWith("is corrupt: log/" + first.getFileName() + " is missing");
-        Files.move(aside, first);
-        Path last = segments.get(1);
-        Files.move(last, aside);
-        assertThatThrownBy(this::open).hasMessageEndingWith("is corrupt: log/" + last.getFileName() + " is missing");
-        Files.move(aside, last);
+        for (Path segment : segments) {
+            assertRefusedWithout(segment, "is corrupt: log/" + segment.getFileName() + " is missing");
+        }
         assertRecordCount(MANY_RECORDS);
     }
 
@@ -273,19 +263,11 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aFlippedBitInTheMiddleOfLevelDbsLogIsRefused() throws Exception {
+    void aFlippedBitInTheMiddleOrInTheLastBatchOfLevelDbsLogIsRefused() throws Exception {
         createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
         Path log = lastDatabaseFile(".log");
-        flipBit(log, usedBytes(Files.readAllBytes(log)) / 2);
-        assertRefused("is corrupt: db/" + log.getFileName() + " has an invalid checksum");
-    }
-
-    @Test
-    void aFlippedBitInLevelDbsLastBatchIsRefused() throws Exception {
-        createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
-        Path log = lastDatabaseFile(".log");
-        flipBit(log, usedBytes(Files.readAllBytes(log)) - 10);
-        assertRefused("is corrupt: db/" + log.getFileName() + " has an invalid checksum");
+        int used = usedBytes(Files.readAllBytes(log));
+        assertFlippedBitsAreRefused(log, "has an invalid checksum", used / 2, used - 10);
     }
 
     @Test
@@ -294,20 +276,15 @@ class DataDirectoryTest {
         open().close(); // moves the content of the write-ahead log to LevelDB's log
         open().close(); // moves the content of LevelDB's log to a table
         Path table = lastDatabaseFile(".sst");
-        for (int at : new int[] {0, 1_000, (int) Files.size(table) - 60, (int) Files.size(table) - 5}) {
-            flipBit(table, at);
-            assertRefused("is corrupt: db/" + table.getFileName() + " has an invalid size or checksum");
-            flipBit(table, at);
-        }
+        int size = (int) Files.size(table);
+        assertFlippedBitsAreRefused(table, "has an invalid size or checksum", 0, 1_000, size - 60, size - 5);
         assertRecordCount(RECORDS);
     }
 
     @Test
     void aFlippedBitInTheManifestIsRefused() throws Exception {
         fillAndClose(open(), RECORDS);
-        Path manifest = TestEngine.manifestFile(folder);
-        flipBit(manifest, 10);
-        assertRefused("is corrupt: db/" + manifest.getFileName() + " has an invalid checksum");
+        assertFlippedBitsAreRefused(TestEngine.manifestFile(folder), "has an invalid checksum", 10);
     }
 
     @Test
@@ -334,7 +311,7 @@ class DataDirectoryTest {
                 warnings::add,
                 LevelDb.chooseFactory(warnings::add),
                 new LevelDbStorage.Limits(segmentBytes, 3L * segmentBytes),
-                new Background(Runnable::run, Runnable::run, Duration.ZERO));
+                TestEngine.INLINE);
     }
 
     private static void fillAndClose(LevelDbStorage storage, int records) {
@@ -409,9 +386,15 @@ class DataDirectoryTest {
         return end;
     }
 
-    private static void flipBit(Path file, int at) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        bytes[at] ^= 4;
-        Files.write(file, bytes);
+    /** Flips a bit at each offset in turn, and restores the file afterwards. */
+    private void assertFlippedBitsAreRefused(Path file, String problem, int... offsets) throws IOException {
+        byte[] intact = Files.readAllBytes(file);
+        for (int at : offsets) {
+            byte[] damaged = intact.clone();
+            damaged[at] ^= 4;
+            Files.write(file, damaged);
+            assertRefused("is corrupt: " + file.getParent().getFileName() + "/" + file.getFileName() + " " + problem);
+        }
+        Files.write(file, intact);
     }
 }

@@ -125,7 +125,7 @@ class LevelDbBugsTest {
     }
 
     private LevelDb openDirectly(TestEngine engine) throws IOException {
-        return LevelDb.open(engine.factory(), folder.resolve("db"), true);
+        return LevelDb.open(engine.factory(), folder.resolve("db"), true, LevelDb.WRITE_BUFFER_BYTES);
     }
 
     private Optional<ByteString> readDirectly(TestEngine engine) throws IOException {

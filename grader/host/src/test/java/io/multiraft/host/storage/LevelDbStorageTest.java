@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import static io.multiraft.host.storage.StoreModel.deletion;
+import static io.multiraft.host.storage.StoreModel.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,10 +11,8 @@ import io.multiraft.raft.RaftOptions;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
-import io.multiraft.storage.StorageReader;
 import io.multiraft.storage.StorageView;
 import io.multiraft.storage.WriteBatch;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,233 +23,210 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LevelDbStorageTest {
-    private static final NodeIdentity SELF = new NodeIdentity("test", "1");
     private static final ByteString A = Keys.ofText("a");
     private static final ByteString B = Keys.ofText("b");
 
     @TempDir
     Path folder;
 
-    @Test
-    void readsSeeUncommittedWrites() throws Exception {
-        try (LevelDbStorage storage = open()) {
-            storage.write(Durability.RELAXED, WriteBatch.put("data", A, B));
-            assertThat(storage.get("data", A)).contains(B);
-            assertThat(storage.get("raft", A)).isEmpty();
-            assertThat(keys(storage, "data")).containsExactly(A);
-            assertThat(storage.uncommitted().hasDurableWrites()).isFalse();
-            assertThat(storage.uncommitted().bytes()).isPositive();
+    private LevelDbStorage storage;
+
+    @AfterEach
+    void close() {
+        if (storage != null) {
+            storage.close();
         }
     }
 
     @Test
+    void readsSeeUncommittedWrites() throws Exception {
+        open();
+        storage.write(Durability.RELAXED, WriteBatch.put("data", A, B));
+        assertThat(storage.get("data", A)).contains(B);
+        assertThat(storage.get("raft", A)).isEmpty();
+        assertThat(keys(storage, "data")).containsExactly(A);
+        assertThat(storage.uncommitted().hasDurableWrites()).isFalse();
+        assertThat(storage.uncommitted().bytes()).isPositive();
+    }
+
+    @Test
     void onlyCommittedWritesSurviveARestart() throws Exception {
-        try (LevelDbStorage storage = open()) {
-            storage.write(Durability.DURABLE, WriteBatch.put("data", A, A));
-            assertThat(storage.uncommitted().hasDurableWrites()).isTrue();
-            storage.commit();
-            assertThat(storage.uncommitted()).isEqualTo(DurableStorage.Uncommitted.NONE);
-            storage.write(Durability.DURABLE, WriteBatch.put("data", B, B));
-        }
-        try (LevelDbStorage storage = open()) {
-            assertThat(keys(storage, "data")).containsExactly(A);
-        }
+        open();
+        storage.write(Durability.DURABLE, WriteBatch.put("data", A, A));
+        assertThat(storage.uncommitted().hasDurableWrites()).isTrue();
+        storage.commit();
+        assertThat(storage.uncommitted()).isEqualTo(DurableStorage.Uncommitted.NONE);
+        storage.write(Durability.DURABLE, WriteBatch.put("data", B, B));
+        open();
+        assertThat(keys(storage, "data")).containsExactly(A);
     }
 
     @Test
     void aValueThatEndsALogEntryIsLoggedOnceAndOutlivesTheEntry() throws Exception {
         ByteString filler = Keys.ofText("x".repeat(5_000));
-        try (LevelDbStorage storage = open()) {
-            commit(storage, WriteBatch.put("raft", A, B.concat(A).concat(filler)));
-            storage.write(Durability.RELAXED, WriteBatch.put("data", A, A.concat(filler)));
-            assertThat(storage.uncommitted().bytes()).isLessThan(100);
-            commit(
-                    storage,
-                    WriteBatch.builder()
-                            .put("data", B, B.concat(filler))
-                            .clear("raft")
-                            .build());
-        }
-        try (LevelDbStorage storage = open()) {
-            assertThat(storage.get("data", A)).contains(A.concat(filler));
-            assertThat(storage.get("data", B)).contains(B.concat(filler));
-        }
+        open();
+        commit(WriteBatch.put("raft", A, B.concat(A).concat(filler)));
+        storage.write(Durability.RELAXED, WriteBatch.put("data", A, A.concat(filler)));
+        assertThat(storage.uncommitted().bytes()).isLessThan(100);
+        commit(WriteBatch.builder()
+                .put("data", B, B.concat(filler))
+                .clear("raft")
+                .build());
+        open();
+        assertThat(storage.get("data", A)).contains(A.concat(filler));
+        assertThat(storage.get("data", B)).contains(B.concat(filler));
     }
 
     @Test
     void aViewIsASnapshotThatIncludesUncommittedWrites() throws Exception {
-        try (LevelDbStorage storage = open()) {
-            commit(storage, WriteBatch.put("data", A, A));
-            storage.write(Durability.DURABLE, WriteBatch.put("data", B, A));
-            try (StorageView view = storage.view()) {
-                commit(
-                        storage,
-                        WriteBatch.builder().put("data", A, B).clear("data").build());
-                assertThat(view.get("data", A)).contains(A);
-                assertThat(keys(view, "data")).containsExactly(A, B);
-            }
-            assertThat(keys(storage, "data")).isEmpty();
+        open();
+        commit(WriteBatch.put("data", A, A));
+        storage.write(Durability.DURABLE, WriteBatch.put("data", B, A));
+        try (StorageView view = storage.view()) {
+            commit(WriteBatch.builder().put("data", A, B).clear("data").build());
+            assertThat(view.get("data", A)).contains(A);
+            assertThat(keys(view, "data")).containsExactly(A, B);
         }
+        assertThat(keys(storage, "data")).isEmpty();
     }
 
     @Test
     void theMemoryOfAMemtableIsNotReusedWhileACursorOrAViewReadsIt() throws Exception {
-        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(10_000, 1), Runnable::run)) {
-            fill(storage, 0, 10);
-            try (Cursor cursor = storage.scan("raft")) {
-                storage.commit();
-                storage.commit();
-                assertThat(cursor).toIterable().hasSize(10);
-            }
-            fill(storage, 10, 20);
+        open(new LevelDbStorage.Limits(10_000, 1), Runnable::run);
+        fill(0, 10);
+        try (Cursor cursor = storage.scan("raft")) {
             storage.commit();
-            try (StorageView view = storage.view()) {
-                storage.commit();
-                assertThat(keys(view, "raft")).hasSize(20);
-            }
+            storage.commit();
+            assertThat(cursor).toIterable().hasSize(10);
+        }
+        fill(10, 20);
+        storage.commit();
+        try (StorageView view = storage.view()) {
+            storage.commit();
+            assertThat(keys(view, "raft")).hasSize(20);
         }
     }
 
     @Test
     void aDeletedRangeIsRemovedFromLevelDbByTheNextFlush() throws Exception {
         int entries = 20_000;
-        try (LevelDbStorage storage = open()) {
-            storage.write(Durability.DURABLE, WriteBatch.put("raft", A, A));
-            fill(storage, 0, entries);
-            storage.commit();
-        }
-        try (LevelDbStorage storage = open()) { // opening flushes all records to LevelDB
-            storage.write(Durability.DURABLE, deleteEntries(0, entries));
-            assertThat(storage.uncommitted().bytes()).isLessThan(1_000);
-            assertThat(keys(storage, "raft")).containsExactly(A);
-            storage.commit();
-        }
+        open();
+        storage.write(Durability.DURABLE, WriteBatch.put("raft", A, A));
+        fill(0, entries);
+        storage.commit();
+        open(); // opening flushes all records to LevelDB
+        storage.write(Durability.DURABLE, deletion("raft", 0, entries));
+        assertThat(storage.uncommitted().bytes()).isLessThan(1_000);
+        assertThat(keys(storage, "raft")).containsExactly(A);
+        storage.commit();
         assertThat(keysInLevelDb()).containsExactly("2/a", "3/", "3/\0");
     }
 
     @Test
     void compactedEntriesAreNeverWrittenToLevelDbAndTheWriteAheadLogStaysSmall() throws Exception {
-        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(10_000, 1 << 20), Runnable::run)) {
-            for (long end = 1_000; end <= 20_000; end += 1_000) {
-                fill(storage, end - 1_000, end);
-                storage.commit();
-                commit(storage, deleteEntries(0, end - 1));
-            }
-            assertThat(keys(storage, "raft")).hasSize(1);
+        open(new LevelDbStorage.Limits(10_000, 1 << 20), Runnable::run);
+        for (long end = 1_000; end <= 20_000; end += 1_000) {
+            fill(end - 1_000, end);
+            storage.commit();
+            commit(deletion("raft", 0, end - 1));
         }
-        assertThat(bytesIn("db")).isLessThan(20_000);
-        assertThat(bytesIn("log")).isEqualTo(20_000);
-    }
-
-    private long bytesIn(String name) throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("deep/down").resolve(name))) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
-        }
+        assertThat(keys(storage, "raft")).hasSize(1);
+        storage.close();
+        assertThat(TestFiles.bytesIn(folder.resolve("deep/down/db"))).isLessThan(20_000);
+        assertThat(TestFiles.bytesIn(folder.resolve("deep/down/log"))).isEqualTo(20_000);
     }
 
     @Test
     void commitsWaitForAFlushOnlyIfTheMemtableIsTooLarge() throws Exception {
         Queue<Runnable> flushes = new ConcurrentLinkedQueue<>();
-        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(100_000, 30_000), flushes::add)) {
-            fill(storage, 0, 1_000);
-            storage.commit();
-            fill(storage, 1_000, 2_000);
-            Thread commit = new Thread(storage::commit);
-            commit.start();
-            while (commit.isAlive() && commit.getState() != Thread.State.WAITING) {
-                Thread.onSpinWait();
-            }
-            assertThat(commit.isAlive()).isTrue();
-            flushes.remove().run();
-            commit.join();
-            assertThat(flushes).hasSize(1);
-            assertThat(keys(storage, "raft")).hasSize(2_000);
+        open(new LevelDbStorage.Limits(100_000, 30_000), flushes::add);
+        fill(0, 1_000);
+        storage.commit();
+        fill(1_000, 2_000);
+        Thread commit = new Thread(storage::commit);
+        commit.start();
+        while (commit.isAlive() && commit.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
         }
+        assertThat(commit.isAlive()).isTrue();
+        flushes.remove().run();
+        commit.join();
+        assertThat(flushes).hasSize(1);
+        assertThat(keys(storage, "raft")).hasSize(2_000);
     }
 
     @Test
     void aFailedFlushFailsTheNextCommitAndLosesNothing() throws Exception {
         Path database = folder.resolve("deep/down/db");
-        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(10_000, 10_000), Runnable::run)) {
-            Files.move(database, folder.resolve("aside"));
-            fill(storage, 0, 1_000);
-            storage.commit();
-            assertThatThrownBy(storage::commit).isInstanceOf(StorageException.class);
-            Files.move(folder.resolve("aside"), database);
-        }
-        try (LevelDbStorage storage = open()) {
-            assertThat(keys(storage, "raft")).hasSize(1_000);
-        }
+        open(new LevelDbStorage.Limits(10_000, 10_000), Runnable::run);
+        Files.move(database, folder.resolve("aside"));
+        fill(0, 1_000);
+        storage.commit();
+        assertThatThrownBy(storage::commit).isInstanceOf(StorageException.class);
+        Files.move(folder.resolve("aside"), database);
+        open();
+        assertThat(keys(storage, "raft")).hasSize(1_000);
     }
 
     @Test
     void aCommitLargerThanASegmentGetsASegmentOfItsOwn() throws Exception {
         ByteString big = ByteString.copyFrom(new byte[3 * WriteAheadLog.SEGMENT_BYTES]);
-        try (LevelDbStorage storage = open()) {
-            commit(storage, WriteBatch.put("data", A, A));
-            commit(storage, WriteBatch.put("data", B, big));
-            commit(storage, WriteBatch.put("data", A, B));
-        }
-        try (LevelDbStorage storage = open()) {
-            assertThat(storage.get("data", A)).contains(B);
-            assertThat(storage.get("data", B)).contains(big);
-        }
+        open();
+        commit(WriteBatch.put("data", A, A));
+        commit(WriteBatch.put("data", B, big));
+        commit(WriteBatch.put("data", A, B));
+        open();
+        assertThat(storage.get("data", A)).contains(B);
+        assertThat(storage.get("data", B)).contains(big);
     }
 
     @Test
     void deletedRecordsStayDeletedAfterLevelDbLosesABatch() throws Exception {
-        try (LevelDbStorage storage = open()) {
-            fill(storage, 1, 2);
-            storage.commit();
-        }
-        try (LevelDbStorage storage = open()) { // LevelDB contains entry 1
-            commit(storage, deleteEntries(1, 2));
-        }
-        LevelDbStorage storage = open(); // LevelDB contains no entries
-        fill(storage, 2, 3);
-        commit(storage, deleteEntries(1, 3));
+        open();
+        fill(1, 2);
+        storage.commit();
+        open(); // LevelDB contains entry 1
+        commit(deletion("raft", 1, 2));
+        open(); // LevelDB contains no entries
+        fill(2, 3);
+        commit(deletion("raft", 1, 3));
         storage.close();
         LevelDbModelTest.loseLastBatch(folder.resolve("deep/down"));
-        try (LevelDbStorage after = open()) {
-            assertThat(keys(after, "raft")).isEmpty();
-        }
+        open();
+        assertThat(keys(storage, "raft")).isEmpty();
     }
 
     @Test
     void aNewKeyspaceDoesNotInheritTheRecordsOfAClearedOne() throws Exception {
-        try (LevelDbStorage storage = open()) {
-            storage.write(Durability.DURABLE, WriteBatch.put("first", A, A));
-            fill(storage, 0, 10);
-            storage.commit();
-        }
-        try (LevelDbStorage storage = open()) {
-            WriteBatch.Builder batch = WriteBatch.builder();
-            batch.deleteRange("raft", ByteString.EMPTY, Keys.ofLong(5));
-            commit(storage, batch.clear("raft").build());
-        }
-        try (LevelDbStorage storage = open()) {
-            storage.write(Durability.DURABLE, WriteBatch.put("next", A, A));
-            assertThat(keys(storage, "next")).containsExactly(A);
-        }
+        open();
+        storage.write(Durability.DURABLE, WriteBatch.put("first", A, A));
+        fill(0, 10);
+        storage.commit();
+        open();
+        WriteBatch.Builder batch = WriteBatch.builder();
+        batch.deleteRange("raft", ByteString.EMPTY, Keys.ofLong(5));
+        commit(batch.clear("raft").build());
+        open();
+        storage.write(Durability.DURABLE, WriteBatch.put("next", A, A));
+        assertThat(keys(storage, "next")).containsExactly(A);
     }
 
     @Test
     void everyKeyspaceIsFollowedBySentinelRecordsUntilItIsDropped() throws Exception {
-        try (LevelDbStorage storage = open()) {
-            storage.write(Durability.DURABLE, WriteBatch.put("first", A, A));
-            storage.write(Durability.DURABLE, WriteBatch.put("second", A, A));
-            commit(storage, WriteBatch.put("third", A, A));
-        }
+        open();
+        storage.write(Durability.DURABLE, WriteBatch.put("first", A, A));
+        storage.write(Durability.DURABLE, WriteBatch.put("second", A, A));
+        commit(WriteBatch.put("third", A, A));
         assertThat(keysInLevelDb()).containsExactly("2/a", "3/", "3/\0", "4/a", "5/", "5/\0", "6/a", "7/", "7/\0");
-        try (LevelDbStorage storage = open()) {
-            WriteBatch.Builder batch = WriteBatch.builder();
-            commit(storage, batch.clear("third").replace("first", "second").build());
-            assertThat(keys(storage, "first")).containsExactly(A);
-        }
+        open();
+        WriteBatch.Builder batch = WriteBatch.builder();
+        commit(batch.clear("third").replace("first", "second").build());
+        assertThat(keys(storage, "first")).containsExactly(A);
         assertThat(keysInLevelDb()).containsExactly("4/a", "5/", "5/\0");
     }
 
@@ -258,10 +235,11 @@ class LevelDbStorageTest {
      * keyspace. Keys with an odd keyspace number belong to sentinel records.
      */
     private List<String> keysInLevelDb() throws Exception {
-        open().close();
+        open();
+        storage.close();
         List<String> records = new ArrayList<>();
         Path database = folder.resolve("deep/down/db");
-        try (LevelDb db = LevelDb.open(LevelDb.chooseFactory(warning -> {}), database, false);
+        try (LevelDb db = LevelDb.open(TestEngine.NATIVE.factory(), database, false, LevelDb.WRITE_BUFFER_BYTES);
                 LevelDb.RangeIterator iterator =
                         db.iterate(new KeyRange(PhysicalKey.startOf(1), KeyRange.ALL.endExclusive()))) {
             for (Optional<RecordIterator.PhysicalRecord> record = iterator.next();
@@ -276,45 +254,40 @@ class LevelDbStorageTest {
 
     @Test
     void deletedKeysCanBeWrittenAgain() throws Exception {
-        try (LevelDbStorage storage = open()) {
-            fill(storage, 0, 1_000);
-            storage.commit();
-            storage.write(Durability.DURABLE, deleteEntries(100, 2_000));
-            fill(storage, 100, 150);
-            storage.commit();
-        }
-        try (LevelDbStorage storage = open()) {
-            assertThat(keys(storage, "raft")).hasSize(150);
-        }
-        try (LevelDbStorage storage = open()) {
-            assertThat(keys(storage, "raft")).hasSize(150);
-        }
+        open();
+        fill(0, 1_000);
+        storage.commit();
+        storage.write(Durability.DURABLE, deletion("raft", 100, 2_000));
+        fill(100, 150);
+        storage.commit();
+        open();
+        assertThat(keys(storage, "raft")).hasSize(150);
+        open();
+        assertThat(keys(storage, "raft")).hasSize(150);
     }
 
     @Test
     void theCostOfReplacingAKeyspaceDoesNotDependOnItsSize() throws Exception {
-        try (LevelDbStorage storage = open()) {
-            fill(storage, 0, 10_000);
-            storage.write(Durability.RELAXED, WriteBatch.put("aside", A, B));
-            storage.commit();
-            storage.write(
-                    Durability.DURABLE,
-                    WriteBatch.builder().replace("raft", "aside").build());
-            assertThat(storage.uncommitted().bytes()).isLessThan(1_000);
-            assertThat(keys(storage, "raft")).containsExactly(A);
-            assertThat(keys(storage, "aside")).isEmpty();
-            storage.commit();
-        }
-        try (LevelDbStorage storage = open()) {
+        open();
+        fill(0, 10_000);
+        storage.write(Durability.RELAXED, WriteBatch.put("aside", A, B));
+        storage.commit();
+        storage.write(
+                Durability.DURABLE,
+                WriteBatch.builder().replace("raft", "aside").build());
+        assertThat(storage.uncommitted().bytes()).isLessThan(1_000);
+        assertThat(keys(storage, "raft")).containsExactly(A);
+        assertThat(keys(storage, "aside")).isEmpty();
+        storage.commit();
+        open();
 
-            assertThat(keys(storage, "raft")).containsExactly(A);
-        }
+        assertThat(keys(storage, "raft")).containsExactly(A);
     }
 
     @Test
     void openCursorsAndViewsFailCleanlyAfterTheStorageIsClosed() throws Exception {
-        LevelDbStorage storage = open();
-        fill(storage, 0, 10);
+        open();
+        fill(0, 10);
         storage.commit();
         Cursor cursor = storage.scan("raft");
         StorageView view = storage.view();
@@ -336,8 +309,8 @@ class LevelDbStorageTest {
     @Test
     void closingTheStorageDuringAReadIsSafe() throws Exception {
         for (int round = 0; round < 20; round++) {
-            LevelDbStorage storage = open();
-            fill(storage, 0, 100);
+            open();
+            fill(0, 100);
             storage.commit();
             Thread closer = new Thread(storage::close);
             assertThatThrownBy(() -> {
@@ -351,45 +324,28 @@ class LevelDbStorageTest {
         }
     }
 
-    private LevelDbStorage open() throws DataDirectoryException {
-        return open(LevelDbStorage.Limits.DEFAULT, Runnable::run);
+    private void open() throws DataDirectoryException {
+        open(LevelDbStorage.Limits.DEFAULT, Runnable::run);
     }
 
-    private LevelDbStorage open(LevelDbStorage.Limits limits, Executor flushExecutor) throws DataDirectoryException {
-        return LevelDbStorage.open(
-                folder.resolve("deep/down"),
-                SELF,
-                warning -> {},
-                LevelDb.chooseFactory(warning -> {}),
-                limits,
-                new Background(flushExecutor, Runnable::run, Duration.ZERO));
+    /** Closes the previous storage first, which loses its uncommitted writes. */
+    private void open(LevelDbStorage.Limits limits, Executor flushExecutor) throws DataDirectoryException {
+        close();
+        Background background = new Background(flushExecutor, Runnable::run, Duration.ZERO);
+        storage = TestEngine.NATIVE.open(folder.resolve("deep/down"), limits, background);
     }
 
-    private static void commit(LevelDbStorage storage, WriteBatch batch) {
+    private void commit(WriteBatch batch) {
         storage.write(Durability.DURABLE, batch);
         storage.commit();
     }
 
-    private static void fill(LevelDbStorage storage, long from, long to) {
+    private void fill(long from, long to) {
         WriteBatch.Builder batch = WriteBatch.builder();
         for (long i = from; i < to; i++) {
             batch.put("raft", Keys.ofLong(i), A);
         }
         storage.write(Durability.DURABLE, batch.build());
-    }
-
-    private static WriteBatch deleteEntries(long from, long to) {
-        return WriteBatch.builder()
-                .deleteRange("raft", Keys.ofLong(from), Keys.ofLong(to))
-                .build();
-    }
-
-    private static List<ByteString> keys(StorageReader storage, String keyspace) {
-        List<ByteString> keys = new ArrayList<>();
-        try (Cursor records = storage.scan(keyspace)) {
-            records.forEachRemaining(each -> keys.add(each.key()));
-        }
-        return keys;
     }
 
     @Test

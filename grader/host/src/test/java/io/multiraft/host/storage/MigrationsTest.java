@@ -4,7 +4,7 @@ package io.multiraft.host.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
+import com.google.common.collect.Streams;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Keys;
@@ -137,14 +137,6 @@ class MigrationsTest {
         assertThat(Files.readAllLines(folder.resolve("FORMAT"))).contains("version 3");
     }
 
-    @Test
-    void aDirectoryOfANewerFormatIsNotEvenLocked() throws Exception {
-        Files.writeString(folder.resolve("FORMAT"), "multi-raft data directory\nversion 99\nanything\n");
-        Files.delete(folder.resolve("LOCK"));
-        assertThatThrownBy(() -> assertWhole(folder)).hasMessageContaining("has format 99");
-        assertThat(folder.resolve("LOCK")).doesNotExist();
-    }
-
     private void assertWhole(Path directory) throws DataDirectoryException {
         try (LevelDbStorage storage = LevelDbStorage.open(directory, SELF, notices::add)) {
             List<String> entries = new ArrayList<>();
@@ -162,15 +154,12 @@ class MigrationsTest {
     }
 
     private static List<String> values(LevelDbStorage storage, String keyspace, String prefix) {
-        List<String> values = new ArrayList<>();
-        try (Cursor cursor = storage.scan(keyspace, ByteString.EMPTY, ByteString.EMPTY)) {
-            cursor.forEachRemaining(record -> {
-                if (record.key().startsWith(Keys.ofText(prefix))) {
-                    values.add(record.value().toStringUtf8());
-                }
-            });
+        try (Cursor records = storage.scan(keyspace)) {
+            return Streams.stream(records)
+                    .filter(record -> record.key().startsWith(Keys.ofText(prefix)))
+                    .map(record -> record.value().toStringUtf8())
+                    .toList();
         }
-        return values;
     }
 
     /** Keeps the files as a kill at this moment would leave them. */

@@ -3,19 +3,14 @@ package io.multiraft.host.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
-import io.multiraft.storage.StorageReader;
 import io.multiraft.storage.StorageView;
-import io.multiraft.storage.StoredRecord;
 import io.multiraft.storage.WriteBatch;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,7 +19,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,38 +26,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The space of deleted records is freed without further writes, by both implementations of LevelDB. */
 @ParameterizedClass
-@ValueSource(booleans = {false, true})
+@EnumSource(TestEngine.class)
 class SpaceReclaimerTest {
     private static final int RECORDS = 600;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[10_000]);
-    private static final Background INLINE = new Background(Runnable::run, Runnable::run, Duration.ofNanos(1));
+    private static final LevelDbStorage.Limits LIMITS = new LevelDbStorage.Limits(
+            1 << 20, 1 << 20, /* largeValueBytes= */ Integer.MAX_VALUE, LevelDb.WRITE_BUFFER_BYTES);
 
     @Parameter
-    boolean isPureJava;
+    TestEngine engine;
 
     @TempDir
     Path folder;
 
     private LevelDbStorage storage;
 
-    private void open(Background background) throws DataDirectoryException {
-        storage = LevelDbStorage.open(
-                folder,
-                new NodeIdentity("test", "1"),
-                warning -> {},
-                isPureJava ? LevelDb.pureJavaFactory() : LevelDb.chooseFactory(warning -> {}),
-                new LevelDbStorage.Limits(
-                        1 << 20, 1 << 20, /* largeValueBytes= */ Integer.MAX_VALUE, LevelDb.WRITE_BUFFER_BYTES),
-                background);
-    }
-
     @BeforeEach
     void fill() throws DataDirectoryException {
-        open(INLINE);
+        storage = engine.open(folder, LIMITS, TestEngine.RECLAIMING);
         WriteBatch.Builder batch = WriteBatch.builder();
         LongStream.range(0, RECORDS).forEach(key -> batch.put("data", Keys.ofLong(key), VALUE));
         commit(batch);
@@ -85,19 +69,11 @@ class SpaceReclaimerTest {
                 .filter(isLeft)
                 .mapToObj(Keys::ofLong)
                 .toList();
-        assertThat(keys(storage)).isEqualTo(left);
-        try (Stream<Path> files = Files.list(folder.resolve("db"))) {
-            assertThat(files.filter(file -> file.toString().endsWith(".sst"))
-                            .mapToLong(file -> file.toFile().length())
-                            .sum())
-                    .isBetween((long) left.size() * VALUE.size(), (left.size() + 10L) * VALUE.size());
-        }
-    }
-
-    private static List<ByteString> keys(StorageReader reader) {
-        try (Cursor records = reader.scan("data")) {
-            return Streams.stream(records).map(StoredRecord::key).toList();
-        }
+        assertThat(StoreModel.keys(storage, "data")).isEqualTo(left);
+        long tableBytes = TestEngine.filesOf(folder, ".sst").stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+        assertThat(tableBytes).isBetween((long) left.size() * VALUE.size(), (left.size() + 10L) * VALUE.size());
     }
 
     @Test
@@ -120,7 +96,7 @@ class SpaceReclaimerTest {
     void aReplacedKeyspaceIsFreedWhenNoViewNeedsIt() throws IOException {
         try (StorageView view = storage.view()) {
             commit(WriteBatch.builder().put("incoming", Keys.ofLong(7), VALUE).replace("data", "incoming"));
-            assertThat(keys(view)).hasSize(RECORDS);
+            assertThat(StoreModel.keys(view, "data")).hasSize(RECORDS);
         }
         storage.reclaimSpace();
 
@@ -132,7 +108,7 @@ class SpaceReclaimerTest {
         var _ = storage.view();
         commit(WriteBatch.builder().deleteRange("data", Keys.ofLong(1), ByteString.EMPTY));
         storage.close();
-        open(INLINE);
+        storage = engine.open(folder, LIMITS, TestEngine.RECLAIMING);
 
         assertOnlyTheseTakeSpace(key -> key == 0);
     }
@@ -143,7 +119,7 @@ class SpaceReclaimerTest {
     void readsDuringCompactionsSeeTheLatestValues() throws Exception {
         commit(WriteBatch.builder().clear("data"));
         storage.close();
-        open(Background.THREADS);
+        storage = engine.open(folder, LIMITS, Background.THREADS);
         Random random = new Random(1);
         NavigableMap<Long, Long> model = new TreeMap<>();
         for (long round = 0; round < 400; round++) {

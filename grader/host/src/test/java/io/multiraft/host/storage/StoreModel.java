@@ -3,12 +3,16 @@ package io.multiraft.host.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.Storage;
+import io.multiraft.storage.StorageReader;
+import io.multiraft.storage.StoredRecord;
 import io.multiraft.storage.WriteBatch;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
@@ -63,11 +67,7 @@ final class StoreModel {
         switch (random.nextInt(7)) {
             case 0 -> {
                 values.subMap(from, to).clear();
-                storage.write(
-                        Durability.DURABLE,
-                        WriteBatch.builder()
-                                .deleteRange(KEYSPACE, Keys.ofLong(from), Keys.ofLong(to))
-                                .build());
+                storage.write(Durability.DURABLE, deletion(KEYSPACE, from, to));
             }
             case 1 -> chosen.forEach(key -> delete(storage, key));
             case 2 -> chosen.forEach(key -> put(storage, key, 10));
@@ -97,6 +97,18 @@ final class StoreModel {
             records.forEachRemaining(record -> content.put(Keys.toLong(record.key(), 0), record.value()));
         }
         return content;
+    }
+
+    static List<ByteString> keys(StorageReader reader, String keyspace) {
+        try (Cursor records = reader.scan(keyspace)) {
+            return Streams.stream(records).map(StoredRecord::key).toList();
+        }
+    }
+
+    static WriteBatch deletion(String keyspace, long from, long to) {
+        return WriteBatch.builder()
+                .deleteRange(keyspace, Keys.ofLong(from), Keys.ofLong(to))
+                .build();
     }
 
     /** Does what the host does when the writes have ended. */

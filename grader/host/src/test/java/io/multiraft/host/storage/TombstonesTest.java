@@ -4,21 +4,15 @@ package io.multiraft.host.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.reflect.Reflection;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.WriteBatch;
-import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import org.iq80.leveldb.DB;
-import org.iq80.leveldb.DBIterator;
-import org.iq80.leveldb.Options;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,11 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Deleted records do not slow down scans, even if they take too little space to be worth a compaction. */
 class TombstonesTest {
-    static {
-        // The library decides once for the whole JVM whether it maps files, when its factory is first used.
-        LevelDb.pureJavaFactory();
-    }
-
     private static final int KEYS = 2 * SpaceReclaimer.MIN_TOMBSTONES;
     private static final ByteString VALUE = Keys.ofText("v");
 
@@ -40,26 +29,6 @@ class TombstonesTest {
 
     @TempDir
     Path folder;
-
-    private int seeks;
-
-    private final class CountingFactory extends Iq80DBFactory {
-        @Override
-        public DB open(File path, Options options) throws IOException {
-            DB db = super.open(path, options);
-            return Reflection.newProxy(DB.class, (proxy, method, arguments) -> {
-                Object result = method.invoke(db, arguments);
-                return result instanceof DBIterator iterator ? counting(iterator) : result;
-            });
-        }
-
-        private DBIterator counting(DBIterator iterator) {
-            return Reflection.newProxy(DBIterator.class, (proxy, method, arguments) -> {
-                seeks += method.getName().equals("seek") ? 1 : 0;
-                return method.invoke(iterator, arguments);
-            });
-        }
-    }
 
     @ParameterizedTest
     @EnumSource
@@ -89,13 +58,12 @@ class TombstonesTest {
 
     @Test
     void scansOfAdjacentEmptyRangesPassTheTombstonesOnceAndSeeLaterWrites() throws Exception {
-        Background inline = new Background(Runnable::run, Runnable::run, Duration.ZERO);
-        try (LevelDbStorage storage = LevelDbStorage.open(
-                folder, new NodeIdentity("test", "1"), warning -> {}, new CountingFactory(), LIMITS, inline)) {
+        Multiset<String> calls = HashMultiset.create();
+        try (LevelDbStorage storage = TestEngine.openCounting(folder, LIMITS, calls)) {
             writeAndDelete(storage);
-            seeks = 0;
+            calls.clear();
             assertThat(countRangesWithRecords(storage)).isZero();
-            assertThat(seeks).isEqualTo(1);
+            assertThat(calls.count("seek")).isEqualTo(1);
 
             for (int written = 1; written <= 3; written++) {
                 commit(storage, WriteBatch.builder().put("data", Keys.ofLong(1_000L * written), VALUE));
@@ -155,7 +123,7 @@ class TombstonesTest {
     }
 
     private long storedTombstones() throws Exception {
-        try (DataDirectory directory = DataDirectory.open(folder, new NodeIdentity("test", "1"))) {
+        try (DataDirectory directory = DataDirectory.open(folder, TestEngine.SELF)) {
             return LevelDbFileChecker.check(directory).tombstones();
         }
     }

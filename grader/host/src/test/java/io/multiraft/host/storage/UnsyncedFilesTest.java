@@ -64,7 +64,8 @@ class UnsyncedFilesTest {
     @Test
     void newTablesMayLackTheirNamesOnlyIfTheFilesThatTheyReplaceAreThere(@TempDir Path earlier) throws Exception {
         Path db = folder.resolve("db");
-        try (LevelDb opened = LevelDb.open(engine.factory(), db, /* createIfMissing= */ false)) {
+        try (LevelDb opened =
+                LevelDb.open(engine.factory(), db, /* createIfMissing= */ false, LevelDb.WRITE_BUFFER_BYTES)) {
             opened.write(Map.of());
             TestFiles.link(db, earlier);
             opened.compact(KeyRange.ALL);

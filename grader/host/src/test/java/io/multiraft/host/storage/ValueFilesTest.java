@@ -8,6 +8,7 @@ import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
+import io.multiraft.storage.StorageReader;
 import io.multiraft.storage.StorageView;
 import io.multiraft.storage.WriteBatch;
 import java.io.IOException;
@@ -57,6 +58,12 @@ class ValueFilesTest {
         storage.commit();
     }
 
+    private static void assertHasVersion(StorageReader reader, long version) {
+        for (long key = 0; key < KEYS; key++) {
+            assertThat(reader.get("data", Keys.ofLong(key))).contains(value(key, version));
+        }
+    }
+
     private long storedValues() throws IOException {
         return TestEngine.filesOf(folder, ValueFile.SUFFIX).stream()
                 .mapToLong(file -> file.toFile().length() / VALUE_BYTES)
@@ -79,9 +86,7 @@ class ValueFilesTest {
                 // the files of the view, twice the live values, and the files of the latest flush
                 assertThat(storedValues()).isLessThanOrEqualTo(KEYS + 2 * KEYS + KEYS / 2);
             }
-            for (long key = 0; key < KEYS; key++) {
-                assertThat(view.get("data", Keys.ofLong(key))).contains(value(key, 0));
-            }
+            assertHasVersion(view, 0);
         }
         rest();
         assertThat(storedValues()).isBetween((long) KEYS, KEYS * 4L / 3);
@@ -109,14 +114,10 @@ class ValueFilesTest {
         }
         storage.close();
         try (LevelDbStorage copied = TestEngine.NATIVE.open(copy, LIMITS)) {
-            LongStream.range(0, KEYS)
-                    .forEach(key ->
-                            assertThat(copied.get("data", Keys.ofLong(key))).contains(value(key, 0)));
+            assertHasVersion(copied, 0);
         }
         reopen();
-        LongStream.range(0, KEYS)
-                .forEach(
-                        key -> assertThat(storage.get("data", Keys.ofLong(key))).contains(value(key, 6)));
+        assertHasVersion(storage, 6);
     }
 
     @Test
@@ -133,9 +134,7 @@ class ValueFilesTest {
 
     @Test
     void aRangeIsDeletedAgainIfItWasWrittenAfterItsLastDeletion() throws Exception {
-        WriteBatch deletion = WriteBatch.builder()
-                .deleteRange("data", Keys.ofLong(0), Keys.ofLong(50))
-                .build();
+        WriteBatch deletion = StoreModel.deletion("data", 0, 50);
         storage.write(Durability.DURABLE, deletion);
         put(LongStream.range(20, 40), 1);
         storage.write(Durability.DURABLE, deletion);
