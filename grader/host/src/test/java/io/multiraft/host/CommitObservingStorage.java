@@ -8,24 +8,17 @@ import io.multiraft.storage.WriteBatch;
 
 /** Delegates to another storage, and notifies a test when a commit starts and when it completes. */
 final class CommitObservingStorage extends ForwardingStorage implements DurableStorage {
-
-    /** Is notified of commits, on the node's thread. */
-    interface CommitListener {
-        /** Called before the commit. */
-        void commitStarted();
-
-        /** Called after the commit. */
-        void commitCompleted();
-    }
-
     private final DurableStorage engine;
-    private final CommitListener listener;
+    private final Runnable beforeCommit;
+    private final Runnable afterCommit;
     private boolean hasDurableWrites;
 
-    CommitObservingStorage(DurableStorage engine, CommitListener listener) {
+    /** Both tasks run on the node's thread. */
+    CommitObservingStorage(DurableStorage engine, Runnable beforeCommit, Runnable afterCommit) {
         super(engine);
         this.engine = engine;
-        this.listener = listener;
+        this.beforeCommit = beforeCommit;
+        this.afterCommit = afterCommit;
     }
 
     @Override
@@ -42,10 +35,10 @@ final class CommitObservingStorage extends ForwardingStorage implements DurableS
 
     @Override
     public void commit() {
-        listener.commitStarted();
+        beforeCommit.run();
         engine.commit();
         hasDurableWrites = false;
-        listener.commitCompleted();
+        afterCommit.run();
     }
 
     @Override

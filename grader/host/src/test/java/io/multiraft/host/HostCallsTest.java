@@ -5,15 +5,11 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor;
+import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.ProtoUtils;
-import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.BlockingClientCall;
-import io.grpc.stub.StreamObserver;
 import io.multiraft.host.rpc.Frame;
 import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.host.rpc.Item;
@@ -22,7 +18,6 @@ import io.multiraft.host.transport.TransportLimits;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
-import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
@@ -31,9 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
 /** Nodes and other gRPC clients can call the services of a node. */
@@ -83,21 +76,16 @@ class HostCallsTest extends HostTestBase {
 
     @Test
     void serverReflectionDescribesTheServices() throws Exception {
-        BlockingQueue<ServerReflectionResponse> replies = new LinkedBlockingQueue<>();
-        StreamObserver<ServerReflectionRequest> requests = ServerReflectionGrpc.newStub(channelTo(startAdder()))
-                .serverReflectionInfo(new QueueingObserver<>(replies));
-        requests.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-        assertThat(replies.take().getListServicesResponse().getServiceList().toString())
+        ManagedChannel channel = channelTo(startAdder());
+        ServerReflectionResponse services =
+                reflect(channel, ServerReflectionRequest.newBuilder().setListServices(""));
+        assertThat(services.getListServicesResponse().getServiceList().toString())
                 .contains("multiraft.raft.RaftService");
-        requests.onNext(ServerReflectionRequest.newBuilder()
-                .setFileContainingSymbol("multiraft.raft.RaftService.RequestVote")
-                .build());
-        assertThat(replies.take()
-                        .getFileDescriptorResponse()
-                        .getFileDescriptorProto(0)
-                        .toStringUtf8())
+        ServerReflectionResponse files = reflect(
+                channel,
+                ServerReflectionRequest.newBuilder().setFileContainingSymbol("multiraft.raft.RaftService.RequestVote"));
+        assertThat(files.getFileDescriptorResponse().getFileDescriptorProto(0).toStringUtf8())
                 .contains("last_log_index");
-        requests.onCompleted();
     }
 
     @Test
@@ -114,7 +102,6 @@ class HostCallsTest extends HostTestBase {
                 }));
         Host sender = start(
                 serverConfig().withLimits(TestLimits.withMaxQueuedBytesPerPeer(100 << 20)),
-                new VolatileStorage(),
                 bulkSender(receiver.address(), 700_000));
         sender.submit("send", Keys.ofLong(calls)).get(20, SECONDS);
         assertThat(allArrived.await(20, SECONDS)).isTrue();
@@ -124,17 +111,10 @@ class HostCallsTest extends HostTestBase {
 
     @Test
     void aCallerThatReadsLateLosesNoReply() throws Exception {
-        MethodDescriptor<RequestVoteRequest, ?> vote = RaftServiceGrpc.getRequestVoteMethod();
-        LogEntry large = LogEntry.newBuilder()
-                .setCommand(ByteString.copyFrom(new byte[500_000]))
-                .build();
-        Host server = start((context, services) -> services.handle(
-                vote.toBuilder(vote.getRequestMarshaller(), ProtoUtils.marshaller(large))
-                        .build(),
-                request -> large));
+        Host server = start((context, services) -> services.handle(LARGE_REPLY, request -> LARGE));
         BlockingClientCall<Frame, Frame> stream =
                 HostServiceGrpc.newBlockingV2Stub(channelTo(server)).exchange();
-        Item item = Item.newBuilder().setMethod(vote.getFullMethodName()).build();
+        Item item = Item.newBuilder().setMethod(LARGE_REPLY.getFullMethodName()).build();
         Frame burst =
                 Frame.newBuilder().addAllItems(Collections.nCopies(64, item)).build();
         stream.write(burst);
@@ -144,9 +124,6 @@ class HostCallsTest extends HostTestBase {
         }
         stream.write(burst); // its replies would not fit beside those of the first one
         stream.halfClose();
-        while (stream.hasNext()) {
-            replies += stream.read().getItemsCount();
-        }
-        assertThat(replies).isEqualTo(128 + TransportLimits.DEFAULT.maxUnhandledFrames());
+        assertThat(replies + countReplies(stream)).isEqualTo(128 + TransportLimits.DEFAULT.maxUnhandledFrames());
     }
 }

@@ -44,20 +44,13 @@ class HostDurabilityTest extends HostTestBase {
             }
             return RequestVoteReply.getDefaultInstance();
         }));
+        // A slow disk: whatever may be sent before the commit arrives in the meantime.
+        Runnable delayCommit = () -> {
+            events.add("commit started");
+            await(earlyCallArrived);
+        };
         DurableStorage disk =
-                new CommitObservingStorage(new VolatileStorage(), new CommitObservingStorage.CommitListener() {
-                    @Override
-                    public void commitStarted() {
-                        // A slow disk: whatever may be sent before the commit arrives in the meantime.
-                        events.add("commit started");
-                        await(earlyCallArrived);
-                    }
-
-                    @Override
-                    public void commitCompleted() {
-                        events.add("commit completed");
-                    }
-                });
+                new CommitObservingStorage(new VolatileStorage(), delayCommit, () -> events.add("commit completed"));
         Host node = start(serverConfig(), disk, (context, services) -> {
             context.call(
                     peer.address(),
@@ -103,17 +96,8 @@ class HostDurabilityTest extends HostTestBase {
 
     private void writeRelaxed(Duration relaxedDelay, AtomicInteger syncs, CountDownLatch relaxedCommitted)
             throws Exception {
-        DurableStorage disk = new CommitObservingStorage(levelDb(), new CommitObservingStorage.CommitListener() {
-            @Override
-            public void commitStarted() {
-                syncs.incrementAndGet();
-            }
-
-            @Override
-            public void commitCompleted() {
-                relaxedCommitted.countDown();
-            }
-        });
+        DurableStorage disk =
+                new CommitObservingStorage(levelDb(), syncs::incrementAndGet, relaxedCommitted::countDown);
         HostLimits limits =
                 new HostLimits(1_024, 4 << 20, relaxedDelay, 1 << 20, 1_000, Duration.ZERO, TransportLimits.DEFAULT);
         start(serverConfig().withLimits(limits), disk, new Writer())

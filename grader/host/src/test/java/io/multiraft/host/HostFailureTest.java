@@ -30,12 +30,7 @@ class HostFailureTest extends HostTestBase {
     @Test
     void anExceptionStopsOnlyItsNodeAndDiscardsTheBatch() throws Exception {
         BlockingQueue<String> failures = new LinkedBlockingQueue<>();
-        HostListener listener = new HostListener() {
-            @Override
-            public void nodeFailed(Address node, String during, Throwable cause) {
-                failures.add(during + ": " + cause.getMessage());
-            }
-        };
+        HostListener listener = reportingFailures((during, cause) -> failures.add(during + ": " + cause.getMessage()));
         Host other = startAdder();
         Host node = start(serverConfig().withListener(listener), levelDb(), new Writer());
         node.submit("durable", Keys.ofLong(1)).get(20, SECONDS);
@@ -77,7 +72,6 @@ class HostFailureTest extends HostTestBase {
                 serverConfig()
                         .withLimits(TestLimits.withMaxQueuedBytesPerPeer(1 << 20))
                         .withListener(countingDrops(dropped)),
-                new VolatileStorage(),
                 bulkSender(dead, 64 << 10));
         node.submit("send", Keys.ofLong(1_000)).get(20, SECONDS);
         assertThat(dropped.get()).isBetween(1_000 - 16, 999); // the queue has room for at most 16 calls
@@ -100,7 +94,6 @@ class HostFailureTest extends HostTestBase {
                 serverConfig()
                         .withLimits(TestLimits.withMaxQueuedBytesPerPeer(4 << 20))
                         .withListener(countingDrops(dropped)),
-                new VolatileStorage(),
                 bulkSender(slow.address(), 64 << 10));
         for (int i = 0; i < calls / 10; i++) {
             node.submit("send", Keys.ofLong(10)).get(20, SECONDS);
@@ -142,11 +135,10 @@ class HostFailureTest extends HostTestBase {
     @Test
     void aRestartedPeerIsReconnected() throws Exception {
         Host first = startAdder();
-        Host node = open(serverConfig(), new VolatileStorage());
-        node.start(report -> new Adder(List.of(first.address()))).join();
+        Host node = start(new Adder(List.of(first.address())));
         assertThat(resultOf(node, "ask", Keys.ofLong(1))).isEqualTo(2);
         first.stop();
-        Host second = start(HostConfig.server(first.address()), new VolatileStorage(), new Adder(List.of()));
+        Host second = start(HostConfig.server(first.address()), new Adder(List.of()));
         assertThat(second.address()).isEqualTo(first.address());
         ByteString reply = NOTHING;
         while (reply.isEmpty()) { // a call that is in flight when the connection breaks is lost

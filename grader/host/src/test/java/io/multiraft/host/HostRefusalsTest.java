@@ -17,7 +17,6 @@ import io.multiraft.host.rpc.Frame;
 import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.host.rpc.Item;
 import io.multiraft.host.storage.VolatileStorage;
-import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteRequest;
@@ -57,15 +56,9 @@ class HostRefusalsTest extends HostTestBase {
     @Test
     void aNodeThatFailsToDecodeSomethingItselfStops() throws Exception {
         CompletableFuture<String> failure = new CompletableFuture<>();
-        HostListener listener = new HostListener() {
-            @Override
-            public void nodeFailed(Address node, String during, Throwable cause) {
-                failure.complete(during + ": " + cause);
-            }
-        };
+        HostListener listener = reportingFailures((during, cause) -> failure.complete(during + ": " + cause));
         Host host = start(
                 serverConfig().withListener(listener),
-                new VolatileStorage(),
                 (context, services) -> services.handle(RaftServiceGrpc.getRequestVoteMethod(), request -> {
                     throw new IllegalArgumentException(
                             "cannot parse a LogEntry", new InvalidProtocolBufferException("cut"));

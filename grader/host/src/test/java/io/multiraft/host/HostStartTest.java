@@ -7,10 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
-import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.grpc.stub.StreamObserver;
 import io.multiraft.host.storage.VolatileStorage;
 import io.multiraft.host.transport.ReservedPorts;
 import io.multiraft.node.Address;
@@ -24,10 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -72,31 +68,22 @@ class HostStartTest extends HostTestBase {
         Host member = openMember(self, without(self, addresses), NO_TIMEOUT);
         CompletableFuture<Void> started = member.start(report -> new Adder(List.of()));
 
-        BlockingQueue<RequestVoteReply> replies = new LinkedBlockingQueue<>();
         ManagedChannel client = channelTo(member);
-        RaftServiceGrpc.newStub(client)
-                .requestVote(RequestVoteRequest.newBuilder().setTerm(7).build(), new QueueingObserver<>(replies));
-        awaitReflection(client); // uses the same connection, so the member has received the request by now
+        Future<RequestVoteReply> reply = RaftServiceGrpc.newFutureStub(client)
+                .requestVote(RequestVoteRequest.newBuilder().setTerm(7).build());
+        // This call uses the same connection, so afterwards the member has received the request.
+        assertThat(reflect(client, ServerReflectionRequest.newBuilder().setListServices("")))
+                .isNotNull();
         assertThat(started).isNotDone();
-        assertThat(replies).isEmpty();
+        assertThat(reply).isNotDone();
 
         Host peer = start(
                 HostConfig.server(addresses.get(1), RaftServiceGrpc.getServiceDescriptor()),
-                new VolatileStorage(),
                 new Adder(List.of(self, addresses.get(1))));
         ByteString sum = peer.submit("ask", Keys.ofLong(40)).get(30, SECONDS);
         assertThat(number(sum)).isEqualTo(41);
         assertThat(started).isDone();
-        assertThat(replies.poll(30, SECONDS).getTerm()).isEqualTo(8); // the queued request was not lost
-    }
-
-    private static void awaitReflection(ManagedChannel channel) throws Exception {
-        BlockingQueue<ServerReflectionResponse> replies = new LinkedBlockingQueue<>();
-        StreamObserver<ServerReflectionRequest> requests =
-                ServerReflectionGrpc.newStub(channel).serverReflectionInfo(new QueueingObserver<>(replies));
-        requests.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-        assertThat(replies.poll(30, SECONDS)).isNotNull();
-        requests.onCompleted();
+        assertThat(reply.get(30, SECONDS).getTerm()).isEqualTo(8); // the queued request was not lost
     }
 
     @Test

@@ -4,10 +4,18 @@ package io.multiraft.host;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.StreamObserver;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
+import io.grpc.stub.BlockingClientCall;
+import io.multiraft.host.rpc.Frame;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.storage.LevelDbStorage;
 import io.multiraft.host.storage.NodeIdentity;
@@ -33,9 +41,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +59,15 @@ abstract class HostTestBase {
     static final CallOptions LONG_DEADLINE = CallOptions.DEFAULT.withDeadline(Duration.ofMinutes(1));
 
     static final CallOptions BEFORE_FSYNC = LONG_DEADLINE.withoutDurabilityBarrier();
+
+    static final LogEntry LARGE = LogEntry.newBuilder()
+            .setCommand(ByteString.copyFrom(new byte[500_000]))
+            .build();
+
+    /** A method that can reply with {@link #LARGE}. */
+    static final MethodDescriptor<LogEntry, LogEntry> LARGE_REPLY = RaftServiceGrpc.getRequestVoteMethod().toBuilder(
+                    ProtoUtils.marshaller(LARGE), ProtoUtils.marshaller(LARGE))
+            .build();
 
     @TempDir
     Path folder;
@@ -116,13 +133,9 @@ abstract class HostTestBase {
                 throw new IllegalStateException("planned failure");
             });
             services.handleTask("count", (key, reply) -> {
-                long count = 0;
                 try (Cursor records = context.storage().scan("data")) {
-                    for (; records.hasNext(); count++) {
-                        records.next();
-                    }
+                    reply.send(Keys.ofLong(Iterators.size(records)));
                 }
-                reply.send(Keys.ofLong(count));
             });
         }
     }
@@ -162,21 +175,31 @@ abstract class HostTestBase {
                 reply -> {});
     }
 
-    record QueueingObserver<R>(BlockingQueue<R> queue) implements StreamObserver<R> {
-        @Override
-        public void onNext(R value) {
-            queue.add(value);
-        }
+    /** Asks the server's reflection service. */
+    static ServerReflectionResponse reflect(Channel channel, ServerReflectionRequest.Builder request) throws Exception {
+        BlockingClientCall<ServerReflectionRequest, ServerReflectionResponse> stream =
+                ServerReflectionGrpc.newBlockingV2Stub(channel).serverReflectionInfo();
+        stream.write(request.build());
+        stream.halfClose();
+        return stream.read(30, SECONDS);
+    }
 
-        @Override
-        public void onError(Throwable error) {
-            // The stream fails when the test closes its channel.
+    /** Reads a stream to its end. */
+    static int countReplies(BlockingClientCall<Frame, Frame> stream) throws Exception {
+        int replies = 0;
+        while (stream.hasNext()) {
+            replies += stream.read().getItemsCount();
         }
+        return replies;
+    }
 
-        @Override
-        public void onCompleted() {
-            // The queue already contains all replies.
-        }
+    static HostListener reportingFailures(BiConsumer<String, Throwable> onFailure) {
+        return new HostListener() {
+            @Override
+            public void nodeFailed(Address node, String during, Throwable cause) {
+                onFailure.accept(during, cause);
+            }
+        };
     }
 
     static HostListener countingDrops(AtomicInteger dropped) {
@@ -207,7 +230,11 @@ abstract class HostTestBase {
     }
 
     Host start(Node node) throws Exception {
-        return start(serverConfig(), new VolatileStorage(), node);
+        return start(serverConfig(), node);
+    }
+
+    Host start(HostConfig config, Node node) throws Exception {
+        return start(config, new VolatileStorage(), node);
     }
 
     Host start(HostConfig config, DurableStorage storage, Node node) throws Exception {

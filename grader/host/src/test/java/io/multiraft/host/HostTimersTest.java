@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.host.storage.VolatileStorage;
 import io.multiraft.host.transport.TransportLimits;
 import io.multiraft.node.Address;
 import io.multiraft.node.NodeContext;
@@ -37,7 +36,7 @@ class HostTimersTest extends HostTestBase {
                 }
             }
         };
-        start(serverConfig().withListener(listener), new VolatileStorage(), (context, services) -> {
+        start(serverConfig().withListener(listener), (context, services) -> {
             setTracingTimer(context, "end", 60, () -> {});
             setTracingTimer(context, "late", 40, () -> {});
             setTracingTimer(context, "again", 10, () -> {});
@@ -88,7 +87,7 @@ class HostTimersTest extends HostTestBase {
         CountDownLatch electionFired = new CountDownLatch(1);
         HostLimits oneEventPerBatch = new HostLimits(
                 1, 4 << 20, Duration.ofMillis(10), 1 << 20, 1_000, Duration.ZERO, TransportLimits.DEFAULT);
-        Host node = start(serverConfig().withLimits(oneEventPerBatch), new VolatileStorage(), (context, services) -> {
+        Host node = start(serverConfig().withLimits(oneEventPerBatch), (context, services) -> {
             services.handleTask("many entries", (argument, reply) -> {
                 context.setTimer("election", Duration.ofMillis(1), () -> {
                     handled.add("election");

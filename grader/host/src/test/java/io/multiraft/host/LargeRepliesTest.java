@@ -5,23 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
-import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.multiraft.host.rpc.Frame;
 import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.host.rpc.Item;
-import io.multiraft.host.storage.VolatileStorage;
 import io.multiraft.host.transport.TransportLimits;
 import io.multiraft.node.Address;
 import io.multiraft.node.Node;
 import io.multiraft.node.Reply;
 import io.multiraft.raft.rpc.LogEntry;
-import io.multiraft.raft.rpc.RaftServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,13 +32,6 @@ import org.junit.jupiter.api.Test;
 /** Small requests have large replies, which arise faster than they can be sent. */
 @Tag("ci")
 class LargeRepliesTest extends HostTestBase {
-    private static final LogEntry LARGE = LogEntry.newBuilder()
-            .setCommand(ByteString.copyFrom(new byte[500_000]))
-            .build();
-    private static final MethodDescriptor<LogEntry, LogEntry> METHOD = RaftServiceGrpc.getRequestVoteMethod().toBuilder(
-                    ProtoUtils.marshaller(LARGE), ProtoUtils.marshaller(LARGE))
-            .build();
-
     /** One stream may queue 6 MiB, all streams 16 MiB, and unary calls 4 MiB. */
     private static final TransportLimits LIMITS =
             new TransportLimits(1 << 20, 4 << 20, 1 << 20, 4, 10_000, 1 << 20, Duration.ofMinutes(5));
@@ -67,7 +55,7 @@ class LargeRepliesTest extends HostTestBase {
             }
         };
         List<Reply<LogEntry>> waiting = new ArrayList<>();
-        Node node = (context, services) -> services.handleAsync(METHOD, (request, reply) -> {
+        Node node = (context, services) -> services.handleAsync(LARGE_REPLY, (request, reply) -> {
             waiting.add(reply);
             if (waiting.size() == burst) {
                 waiting.forEach(each -> each.send(LARGE));
@@ -75,14 +63,11 @@ class LargeRepliesTest extends HostTestBase {
                 repliesInBatch.addAndGet(burst);
             }
         });
-        return start(
-                serverConfig().withLimits(TestLimits.withTransport(LIMITS)).withListener(listener),
-                new VolatileStorage(),
-                node);
+        return start(serverConfig().withLimits(TestLimits.withTransport(LIMITS)).withListener(listener), node);
     }
 
     private BlockingClientCall<Frame, Frame> sendOnNewStream(Host server, int requests) throws Exception {
-        Item item = Item.newBuilder().setMethod(METHOD.getFullMethodName()).build();
+        Item item = Item.newBuilder().setMethod(LARGE_REPLY.getFullMethodName()).build();
         BlockingClientCall<Frame, Frame> stream =
                 HostServiceGrpc.newBlockingV2Stub(channelTo(server)).exchange();
         stream.write(Frame.newBuilder()
@@ -90,14 +75,6 @@ class LargeRepliesTest extends HostTestBase {
                 .build());
         stream.halfClose();
         return stream;
-    }
-
-    private static int countReplies(BlockingClientCall<Frame, Frame> stream) throws Exception {
-        int replies = 0;
-        while (stream.hasNext()) {
-            replies += stream.read().getItemsCount();
-        }
-        return replies;
     }
 
     @Test
@@ -130,7 +107,7 @@ class LargeRepliesTest extends HostTestBase {
         ManagedChannel channel = channelTo(startServer(20, new CountDownLatch(0)));
         for (int round = 0; round < 3; round++) {
             List<ListenableFuture<LogEntry>> calls = Stream.generate(() -> ClientCalls.futureUnaryCall(
-                            channel.newCall(METHOD, CallOptions.DEFAULT), LogEntry.getDefaultInstance()))
+                            channel.newCall(LARGE_REPLY, CallOptions.DEFAULT), LogEntry.getDefaultInstance()))
                     .limit(20)
                     .toList();
             assertThat(Futures.successfulAsList(calls).get())

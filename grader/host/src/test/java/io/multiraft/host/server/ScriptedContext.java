@@ -2,6 +2,7 @@
 package io.multiraft.host.server;
 
 import io.grpc.MethodDescriptor;
+import io.multiraft.host.Timers;
 import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.GroupView;
 import io.multiraft.node.Address;
@@ -11,12 +12,9 @@ import io.multiraft.node.TraceEvent;
 import io.multiraft.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -31,25 +29,17 @@ final class ScriptedContext implements NodeContext {
     /** The receivers of all other calls, in order. */
     final List<String> called = new ArrayList<>();
 
-    private record Timer(long dueMicros, Runnable task) {}
-
-    private final Map<String, Timer> timers = new TreeMap<>();
+    private final Timers timers = new Timers();
+    private final Map<String, Runnable> tasks = new HashMap<>();
     private long nowMicros;
 
     void run(Duration duration) {
         long endMicros = nowMicros + duration.toNanos() / 1_000;
-        while (true) {
-            Optional<String> next = timers.keySet().stream()
-                    .filter(name -> timers.get(name).dueMicros() <= endMicros)
-                    .min(Comparator.comparingLong(name -> timers.get(name).dueMicros()));
-            if (next.isEmpty()) {
-                nowMicros = endMicros;
-                return;
-            }
-            Timer timer = timers.remove(next.get());
-            nowMicros = timer.dueMicros();
-            timer.task().run();
+        while (timers.nextDueMicros().orElse(Long.MAX_VALUE) <= endMicros) {
+            nowMicros = timers.nextDueMicros().orElseThrow();
+            tasks.remove(timers.pollDue(nowMicros).orElseThrow()).run();
         }
+        nowMicros = endMicros;
     }
 
     @Override
@@ -69,12 +59,13 @@ final class ScriptedContext implements NodeContext {
 
     @Override
     public void setTimer(String name, Duration delay, Runnable task) {
-        timers.put(name, new Timer(nowMicros + delay.toNanos() / 1_000, task));
+        timers.set(name, nowMicros + delay.toNanos() / 1_000);
+        tasks.put(name, task);
     }
 
     @Override
     public void cancelTimer(String name) {
-        timers.remove(name);
+        timers.cancel(name);
     }
 
     @Override
