@@ -26,7 +26,6 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.host.rpc.ChangeMembersRequest;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.GroupServiceGrpc;
-import io.multiraft.host.rpc.Identity;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvReply;
@@ -146,15 +145,10 @@ class BadRequestsTest {
     void eachMethodRefusesJsonAndAWrongNumberOfMessages(String kind) throws Exception {
         try (RawClient client = new RawClient(GROUPS.get(kind).leader())) {
             assertThat(client.methods()).hasSizeGreaterThan(15).allSatisfy((name, method) -> {
-                assertThat(client.call(name, new Metadata(), JSON).code())
-                        .as(name)
-                        .isEqualTo(Code.INTERNAL);
+                assertThat(client.codeOf(name, JSON)).as(name).isEqualTo(Code.INTERNAL);
                 if (!method.isClientStreaming()) {
-                    assertThat(client.call(name, new Metadata()).code())
-                            .as(name)
-                            .isEqualTo(Code.INTERNAL);
-                    assertThat(client.call(name, new Metadata(), ByteString.EMPTY, ByteString.EMPTY)
-                                    .code())
+                    assertThat(client.codeOf(name)).as(name).isEqualTo(Code.INTERNAL);
+                    assertThat(client.codeOf(name, ByteString.EMPTY, ByteString.EMPTY))
                             .as(name)
                             .isIn(Code.CANCELLED, Code.INVALID_ARGUMENT); // gRPC resets the stream at a second message
                 }
@@ -168,8 +162,7 @@ class BadRequestsTest {
         try (RawClient client = new RawClient(GROUPS.get(kind).leader())) {
             assertThat(client.methods().keySet())
                     .filteredOn(name -> name.startsWith("multiraft"))
-                    .allSatisfy(name -> assertThat(client.call(name, new Metadata(), ByteString.EMPTY)
-                                    .code())
+                    .allSatisfy(name -> assertThat(client.codeOf(name, ByteString.EMPTY))
                             .isEqualTo(
                                     name.matches(".*/(Status|MeasureStages|Describe|Exchange)")
                                             ? Code.OK
@@ -180,20 +173,10 @@ class BadRequestsTest {
     @Test
     void neitherAClientNorAServerOfAnotherGroupCanAppendAnEntry() {
         Address server = GROUPS.get("config").leader();
-        String other = GROUPS.get("shard").leader().text();
-        Greeting greeting = Greeting.newBuilder()
-                .setTo(server.text())
-                .setIdentity(Identity.newBuilder()
-                        .setGroup("shard 2")
-                        .setAddress(other)
-                        .addMembers(other)
-                        .setDirectory("d")
-                        .setStartCount(1)
-                        .addStartIds(-1))
-                .build();
+        Address other = GROUPS.get("shard").leader();
         ByteString request = AppendEntriesRequest.newBuilder()
                 .setTerm(1_000)
-                .setLeader(other)
+                .setLeader(other.text())
                 .addEntries(LogEntry.newBuilder().setTerm(1_000).setCommand(JSON))
                 .build()
                 .toByteString();
@@ -202,7 +185,7 @@ class BadRequestsTest {
             assertThat(List.of(
                             client.call(method, new Metadata(), request),
                             client.exchange(method, new Metadata(), request),
-                            client.exchange(method, RawClient.greetingHeader(greeting.toByteString()), request)))
+                            client.exchange(method, RawClient.headersOfGroup2(other, server, "d", ""), request)))
                     .extracting(RawClient.Result::code)
                     .containsOnly(Code.PERMISSION_DENIED);
         }
@@ -310,9 +293,7 @@ class BadRequestsTest {
     private static void sendBothWays(RawClient client, String method, Descriptor type, ByteString request) {
         Supplier<String> description = () -> method + " " + HexFormat.of().formatHex(request.toByteArray());
         Set<Code> expected = isWellFormed(type, request) ? USUAL_CODES : Set.of(Code.INTERNAL, Code.UNIMPLEMENTED);
-        assertThat(client.call(method, new Metadata(), request).code())
-                .as(description)
-                .isIn(expected);
+        assertThat(client.codeOf(method, request)).as(description).isIn(expected);
         assertThat(client.exchange(method, new Metadata(), request).code())
                 .as(description)
                 .isIn(expected);

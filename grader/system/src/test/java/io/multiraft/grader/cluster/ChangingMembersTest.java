@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Single stories of the kind that {@link MemberSequence} draws, with the messages that a user reads. */
 class ChangingMembersTest {
+    private static final List<String> KEYS = List.of("hero");
+
     private final SimulatedCluster cluster = new SimulatedCluster(1);
 
     @ParameterizedTest
@@ -42,7 +44,7 @@ class ChangingMembersTest {
     void aFounderThatHasBegunAgainUnnoticedStopsWhenItsGroupReturns() {
         Group group = start(Kind.KV);
         SimulatedServer founder = group.founders.get(0);
-        put(group);
+        cluster.put(group.addresses(), KEYS);
         List<SimulatedServer> later = List.of(group.add(), group.add());
         later.forEach(SimulatedServer::stop);
         founder.wipe();
@@ -53,7 +55,7 @@ class ChangingMembersTest {
         later.forEach(SimulatedServer::start);
         cluster.run(2);
         assertThat(founder.refusal().orElseThrow()).contains("belongs to cluster");
-        requireStored(group.addresses());
+        cluster.requireStored(group.addresses(), KEYS);
     }
 
     @Test
@@ -101,14 +103,14 @@ class ChangingMembersTest {
     @Test
     void aRemovedServerFollowsLaterChanges() {
         Group group = start(Kind.KV);
-        put(group);
+        cluster.put(group.addresses(), KEYS);
         SimulatedServer removed = group.replace(group.founders.get(0));
         SimulatedServer next = group.replace(removed);
         group.replace(next);
         cluster.run(2);
         next.stop();
-        requireStored(List.of(removed.address));
-        requireStored(addressesOf(group.founders));
+        cluster.requireStored(List.of(removed.address), KEYS);
+        cluster.requireStored(addressesOf(group.founders), KEYS);
     }
 
     @Test
@@ -150,7 +152,7 @@ class ChangingMembersTest {
         cluster.configure(ConfigCommands.join(Map.of(1L, List.of(new Address("alias:2")))), PATIENCE);
         cluster.run(2);
         group.replace(group.founders.get(0));
-        put(config);
+        cluster.put(config.addresses(), KEYS);
     }
 
     @Test
@@ -170,7 +172,7 @@ class ChangingMembersTest {
         group.replace(founder);
         founder.stop();
         configServer.start();
-        put(config);
+        cluster.put(config.addresses(), KEYS);
     }
 
     @Test
@@ -196,17 +198,5 @@ class ChangingMembersTest {
             assertThat(client.put("lost", Duration.ofSeconds(7))).isFalse();
         }
         return server.refusal().orElseThrow();
-    }
-
-    private void put(Group group) {
-        try (Client client = cluster.connect(group.addresses())) {
-            assertThat(client.put("hero", PATIENCE)).isTrue();
-        }
-    }
-
-    private void requireStored(List<Address> named) {
-        try (Client client = cluster.connect(named)) {
-            client.requireStored("hero");
-        }
     }
 }

@@ -36,7 +36,7 @@ class DataCheckTest {
     }
 
     private List<String> problems() {
-        try (UnaryCalls calls = new SimulatedClient(cluster.hosts, (context, services) -> {})) {
+        try (UnaryCalls calls = cluster.newCalls()) {
             return new DataCheck(group.addresses(), calls)
                     .run().problems().stream().map(Text::toString).toList();
         }

@@ -51,9 +51,7 @@ class ForgetDuringHandoverTest {
     private void interruptHandover(int requests) {
         cluster.groups.forEach(group -> group.founders.forEach(server -> server.start(true)));
         cluster.configure(ConfigCommands.join(Map.of(1L, one.addresses())), PATIENCE);
-        try (Client client = cluster.connect(config.addresses())) {
-            assertThat(oldKeys).allMatch(key -> client.put(key, PATIENCE));
-        }
+        cluster.put(config.addresses(), oldKeys);
         setCut(true);
         cluster.configure(ConfigCommands.join(Map.of(2L, List.of(two.address))), PATIENCE);
         cluster.run(3);
@@ -91,8 +89,8 @@ class ForgetDuringHandoverTest {
                 .hasMessageContainingAll(
                         "may only be stopped", "bucket 1", "Start its servers", "--accept-data-loss", "A transaction");
         two.start();
-        require(oldKeys);
-        require(newKeys);
+        cluster.requireStored(config.addresses(), oldKeys);
+        cluster.requireStored(config.addresses(), newKeys);
     }
 
     @Test
@@ -173,9 +171,9 @@ class ForgetDuringHandoverTest {
             two.wipe();
             two.start();
         } else {
-            require(newKeys);
+            cluster.requireStored(config.addresses(), newKeys);
         }
-        require(oldKeys);
+        cluster.requireStored(config.addresses(), oldKeys);
     }
 
     /** Group 2 freezes what it has, and group 1 begins to wait for it. */
@@ -200,11 +198,5 @@ class ForgetDuringHandoverTest {
             }
         }
         cluster.run(6);
-    }
-
-    private void require(List<String> keys) {
-        try (Client client = cluster.connect(config.addresses())) {
-            keys.forEach(client::requireStored);
-        }
     }
 }

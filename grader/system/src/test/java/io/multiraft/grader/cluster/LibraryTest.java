@@ -9,15 +9,12 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.client.CommandFailedException;
 import io.multiraft.client.KeyValueStore;
 import io.multiraft.client.UnknownOutcomeException;
-import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.testing.Polling;
-import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
-import io.multiraft.storage.Keys;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnResult;
 import java.nio.charset.StandardCharsets;
@@ -77,10 +74,7 @@ class LibraryTest {
     }
 
     private String newKeyIn(int bucket) {
-        return Stream.generate(() -> "k" + ++lastKey)
-                .filter(key -> Key2BucketID.of(Keys.ofText(key), Config.DEFAULT_BUCKETS) == bucket)
-                .findFirst()
-                .orElseThrow();
+        return ReferenceGroup.keyIn(bucket, "k" + ++lastKey + "-");
     }
 
     private void restartAfter(Consumer<Path> changeOfData) throws Exception {

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.grpc.Metadata;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.host.rpc.Frame;
-import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.HostServiceGrpc;
-import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.Item;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.shard.rpc.DeleteRequest;
@@ -45,7 +44,7 @@ class LostCopyTest {
     private ReferenceGroup two;
     private BlockingConfigClient admin;
     private RawClient toOne;
-    private Greeting ofTwo;
+    private Metadata ofTwo;
 
     @BeforeEach
     void start() throws Exception {
@@ -56,21 +55,9 @@ class LostCopyTest {
         admin = BlockingConfigClient.open(Destination.sharded(config.addresses), LONG);
         toOne = new RawClient(one.addresses.get(0));
         admin.execute(ConfigCommands.join(Map.of(1L, one.addresses)));
-        var join = ConfigCommands.join(Map.of(2L, two.addresses)).toBuilder();
-        join.getJoinBuilder().setNoRebalance(true);
-        admin.execute(join.build());
+        admin.execute(ConfigCommands.joinWithoutRebalance(Map.of(2L, two.addresses)));
         requireSettled();
-        ofTwo = Greeting.newBuilder()
-                .setTo(one.addresses.get(0).text())
-                .setIdentity(Identity.newBuilder()
-                        .setGroup("shard 2")
-                        .setAddress(two.addresses.get(0).text())
-                        .addMembers(two.addresses.get(0).text())
-                        .setDirectory(directoryOfTwo())
-                        .setCluster("c")
-                        .setStartCount(1)
-                        .addStartIds(-1))
-                .build();
+        ofTwo = RawClient.headersOfGroup2(two.addresses.get(0), one.addresses.get(0), directoryOfTwo(), "c");
         two.close();
         admin.execute(ConfigCommands.move(3, 2));
         ReferenceGroup.await(
@@ -143,8 +130,7 @@ class LostCopyTest {
 
     private BlockingClientCall<Frame, Frame> openStream() {
         return HostServiceGrpc.newBlockingV2Stub(toOne.channel)
-                .withInterceptors(
-                        MetadataUtils.newAttachHeadersInterceptor(RawClient.greetingHeader(ofTwo.toByteString())))
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(ofTwo))
                 .exchange();
     }
 

@@ -10,7 +10,6 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.rpc.ConfigCommand;
-import io.multiraft.grader.cluster.SimulatedCluster.Client;
 import io.multiraft.grader.cluster.SimulatedCluster.Group;
 import io.multiraft.grader.cluster.SimulatedCluster.Kind;
 import io.multiraft.grader.text.Text;
@@ -46,9 +45,7 @@ class LostGroupTest {
         change(join());
         two.founders.forEach(server -> server.start(true));
         one.founders.forEach(server -> server.start(true));
-        try (Client client = cluster.connect(config.addresses())) {
-            assertThat(KEYS).allMatch(key -> client.put(key, PATIENCE));
-        }
+        cluster.put(config.addresses(), KEYS);
         cluster.run(3);
     }
 
@@ -222,9 +219,7 @@ class LostGroupTest {
         int healthy = bucketOf(2);
         Group three = cluster.addGroup(Kind.SHARD, 1);
         three.founders.get(0).start(true);
-        ConfigCommand.Builder join = ConfigCommands.join(Map.of(3L, three.addresses())).toBuilder();
-        join.getJoinBuilder().setNoRebalance(true);
-        apply(join.build());
+        apply(ConfigCommands.joinWithoutRebalance(Map.of(3L, three.addresses())));
         one.founders.forEach(SimulatedServer::stop);
 
         assertThat(blockedBy(ConfigCommands.move(1 - healthy, 2))).isEmpty();
@@ -243,7 +238,7 @@ class LostGroupTest {
 
     private List<String> blockedBy(ConfigCommand change) {
         assertThat(cluster.configure(change, PATIENCE)).isTrue();
-        try (SimulatedClient calls = new SimulatedClient(cluster.hosts, (context, services) -> {})) {
+        try (UnaryCalls calls = cluster.newCalls()) {
             return Lists.transform(
                     new BlockedBuckets(config.addresses(), calls)
                             .warnings(
@@ -322,7 +317,7 @@ class LostGroupTest {
     }
 
     private String obstacleTo(ConfigCommand command) {
-        try (SimulatedClient calls = new SimulatedClient(cluster.hosts, (context, services) -> {})) {
+        try (UnaryCalls calls = cluster.newCalls()) {
             return new ReceiverCheck(config.addresses(), calls, gid -> areDirectoriesVisiblyGone)
                     .findObstacle(cluster.query(ConfigCommands.LATEST), command, Duration.ofSeconds(1))
                     .map(Text::toString)
@@ -344,8 +339,6 @@ class LostGroupTest {
     }
 
     private void requireAllKeys() {
-        try (Client client = cluster.connect(config.addresses())) {
-            KEYS.forEach(client::requireStored);
-        }
+        cluster.requireStored(config.addresses(), KEYS);
     }
 }

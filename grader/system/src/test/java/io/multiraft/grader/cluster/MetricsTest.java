@@ -8,6 +8,7 @@ import com.google.common.io.Resources;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.testing.Programs;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.transport.Routes;
@@ -22,10 +23,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.Writer;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,9 +54,9 @@ class MetricsTest {
     static void runCommands(@TempDir Path folder) {
         SERVERS.serveMetrics(new Address("127.0.0.1:0"), 0);
         url = URI.create(OUTPUT.toString().replace("metrics:", "").strip());
-        List<Integer> ports = LocalCluster.freePorts(2);
-        config = new Address("127.0.0.1:" + ports.get(0));
-        shard = new Address("127.0.0.1:" + ports.get(1));
+        List<Address> addresses = LocalCluster.freeAddresses(2);
+        config = addresses.get(0);
+        shard = addresses.get(1);
         SERVERS.open(ReferenceGroup.config(GroupPosition.of(1, List.of(config))), folder.resolve("c"), Routes.DIRECT);
         SERVERS.open(
                 ReferenceGroup.shard(GroupPosition.of(1, List.of(shard)), List.of(config)),
@@ -137,16 +138,11 @@ class MetricsTest {
     }
 
     @Test
-    void promtoolAcceptsThem() throws Exception {
-        Process promtool = new ProcessBuilder("promtool", "check", "metrics")
-                .redirectErrorStream(true)
-                .start();
-        try (Writer input = promtool.outputWriter(StandardCharsets.UTF_8)) {
-            input.write(scrape());
-        }
+    void promtoolAcceptsThem(@TempDir Path folder) throws IOException {
+        Path metrics = Files.writeString(folder.resolve("metrics"), scrape());
+        ProcessBuilder promtool = new ProcessBuilder("promtool", "check", "metrics").redirectInput(metrics.toFile());
 
-        assertThat(promtool.getInputStream()).hasContent("");
-        assertThat(promtool.waitFor()).isZero();
+        assertThat(Programs.run(0, promtool)).isEmpty();
     }
 
     @Test

@@ -22,7 +22,9 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.host.rpc.Frame;
+import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.HostServiceGrpc;
+import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.Item;
 import io.multiraft.host.transport.Channels;
 import io.multiraft.node.Address;
@@ -63,6 +65,11 @@ final class RawClient implements AutoCloseable {
 
     Result call(MethodDescriptor<?, ?> method, Message.Builder request) {
         return call(method.getFullMethodName(), new Metadata(), request.build().toByteString());
+    }
+
+    /** Returns the status of a call without headers. */
+    Status.Code codeOf(String method, ByteString... messages) {
+        return call(method, new Metadata(), messages).code();
     }
 
     Result call(String method, Metadata headers, ByteString... messages) {
@@ -106,6 +113,23 @@ final class RawClient implements AutoCloseable {
                 ? new Result(Status.Code.OK, reply.getItems(0).getPayload())
                 : new Result(
                         Status.fromCodeValue(reply.getRefusals(0).getCode()).getCode(), ByteString.EMPTY);
+    }
+
+    /** The headers with which the only server of group 2, at {@code from}, opens a stream. */
+    static Metadata headersOfGroup2(Address from, Address to, String directory, String cluster) {
+        Identity.Builder identity = Identity.newBuilder()
+                .setGroup("shard 2")
+                .setAddress(from.text())
+                .addMembers(from.text())
+                .setDirectory(directory)
+                .setCluster(cluster)
+                .setStartCount(1)
+                .addStartIds(-1);
+        return greetingHeader(Greeting.newBuilder()
+                .setTo(to.text())
+                .setIdentity(identity)
+                .build()
+                .toByteString());
     }
 
     static Metadata greetingHeader(ByteString greeting) {

@@ -19,6 +19,7 @@ import io.multiraft.host.transport.Routes;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.node.Address;
 import io.multiraft.service.ServiceOptions;
+import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.solutions.lab1.RaftNodeFactory;
 import io.multiraft.solutions.lab2.ReplicaFactory;
@@ -27,6 +28,7 @@ import io.multiraft.solutions.lab3.ConfigApplicationFactory;
 import io.multiraft.solutions.lab4.RoutingClientFactory;
 import io.multiraft.solutions.lab4.ShardKvFactory;
 import io.multiraft.solutions.lab4.TransactionFactory;
+import io.multiraft.storage.Keys;
 import io.multiraft.txn.TxnFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +42,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Real servers of one group, which run the reference in the process of the test. */
@@ -131,11 +134,20 @@ public final class ReferenceGroup implements AutoCloseable {
     }
 
     /** Lets this group of config servers execute a change, which must succeed. */
-    void change(ConfigCommand command) {
+    public void change(ConfigCommand command) {
         try (BlockingConfigClient admin =
                 BlockingConfigClient.open(Destination.sharded(addresses), Duration.ofMinutes(5))) {
             assertThat(admin.execute(command)).isInstanceOf(ConfigResult.Changed.class);
         }
+    }
+
+    /** A key that begins with {@code prefix}, and belongs to {@code bucket}. */
+    static String keyIn(int bucket, String prefix) {
+        return IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> prefix + number)
+                .filter(key -> Key2BucketID.of(Keys.ofText(key), Config.DEFAULT_BUCKETS) == bucket)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Waits for a leader, and returns its address. */
@@ -150,7 +162,7 @@ public final class ReferenceGroup implements AutoCloseable {
     }
 
     /** Repeats {@code attempt} until its result is accepted. */
-    static <T> T await(Supplier<T> attempt, Predicate<T> isAccepted) {
+    public static <T> T await(Supplier<T> attempt, Predicate<T> isAccepted) {
         Polling polling = new Polling();
         T result = attempt.get();
         while (!isAccepted.test(result)) {

@@ -31,9 +31,7 @@ record SequenceChecks(SimulatedCluster cluster, List<String> acknowledged) {
                     .as("a write without the former members")
                     .isTrue();
         }
-        try (Client late = cluster.connect(cluster.groups.get(0).addresses())) {
-            acknowledged.forEach(late::requireStored);
-        }
+        cluster.requireStored(cluster.groups.get(0).addresses(), acknowledged);
     }
 
     /** Heals the network, runs all servers with their own directories, and waits until they agree. */
@@ -125,9 +123,7 @@ record SequenceChecks(SimulatedCluster cluster, List<String> acknowledged) {
                             .as("the members according to %s", server)
                             .hasSameElementsAs(members.all()));
             if (group.kind != Kind.SHARD && members.index() > 0) { // clients of an unchanged group need all addresses
-                try (Client client = cluster.connect(List.of(server.address))) {
-                    client.requireStored(acknowledged.get(0));
-                }
+                cluster.requireStored(List.of(server.address), acknowledged.subList(0, 1));
             }
         }
     }

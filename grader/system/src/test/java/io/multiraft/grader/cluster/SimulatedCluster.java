@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigClient;
@@ -174,8 +176,7 @@ final class SimulatedCluster {
         }
 
         void command(List<Address> named, Duration timeout, Consumer<GroupAdmin> command) {
-            try (GroupAdmin admin = new GroupAdmin(
-                    named, timeout, missing -> {}, new SimulatedClient(hosts, (context, services) -> {}))) {
+            try (GroupAdmin admin = new GroupAdmin(named, timeout, missing -> {}, newCalls())) {
                 command.accept(admin);
             }
         }
@@ -234,7 +235,7 @@ final class SimulatedCluster {
 
     String forget(long gid, boolean acceptsLoss, Consumer<Text> onResult) {
         StringBuilder warnings = new StringBuilder();
-        try (SimulatedClient calls = new SimulatedClient(hosts, (context, services) -> {})) {
+        try (UnaryCalls calls = newCalls()) {
             onResult.accept(new LostGroup(gid, groups.get(0).addresses(), calls)
                     .forget(this::query, acceptsLoss, warnings::append));
         }
@@ -252,6 +253,25 @@ final class SimulatedCluster {
                 RetryingConfigClient.learningServers(groups.get(0).addresses(), ConfigClientOptions.DEFAULT);
         try (SimulatedClient process = new SimulatedClient(hosts, client)) {
             return process.<ConfigResult>execute(done -> client.execute(command, done), limit);
+        }
+    }
+
+    /** Starts the process of a command that calls the servers directly. */
+    UnaryCalls newCalls() {
+        return new SimulatedClient(hosts, (context, services) -> {});
+    }
+
+    /** Lets a new client of the servers {@code named} put {@code keys}, which must succeed. */
+    void put(List<Address> named, List<String> keys) {
+        try (Client client = connect(named)) {
+            assertThat(keys).allMatch(key -> client.put(key, PATIENCE));
+        }
+    }
+
+    /** Checks that a new client of the servers {@code named} finds {@code keys}. */
+    void requireStored(List<Address> named, List<String> keys) {
+        try (Client client = connect(named)) {
+            keys.forEach(client::requireStored);
         }
     }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import static io.multiraft.grader.cluster.ReferenceGroup.keyIn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.client.CommandFailedException;
 import io.multiraft.client.KeyValueStore;
-import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.host.server.GroupPosition;
@@ -14,7 +14,6 @@ import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.ErrorCode;
-import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
@@ -37,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -87,14 +85,6 @@ class TransactionProtocolTest {
                 () -> cluster.createTxnClient(() -> layer, options),
                 1,
                 LONG);
-    }
-
-    private static String keyIn(int bucket, String prefix) {
-        return IntStream.iterate(0, number -> number + 1)
-                .mapToObj(number -> prefix + number)
-                .filter(key -> Key2BucketID.of(Keys.ofText(key), Config.DEFAULT_BUCKETS) == bucket)
-                .findFirst()
-                .orElseThrow();
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.multiraft.grader.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
@@ -20,8 +19,8 @@ import io.multiraft.host.server.Server;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.ErrorCode;
-import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
@@ -151,10 +150,7 @@ final class StoredCluster {
         ShardRequest request = ShardRequest.newBuilder()
                 .setClientId(1)
                 .setSequence(++sequence)
-                .setCommand(KvCommand.newBuilder()
-                        .setOperation(operation)
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setValue(ByteString.copyFromUtf8(value)))
+                .setCommand(KvCommands.command(operation, key, value))
                 .build();
         Polling polling = new Polling();
         while (true) {

@@ -3,6 +3,7 @@ package io.multiraft.grader.export;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.cluster.ReferenceGroup;
@@ -19,9 +20,12 @@ import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.group.GroupCommands;
 import io.multiraft.solutions.lab4.TransactionFactory;
 import io.multiraft.storage.Storage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The reference as a server of a group that owns both buckets, with a scripted leader. */
@@ -34,21 +38,33 @@ final class Follower {
 
     /** Gives the server a log with a configuration and {@code commands}, of which the last {@code uncommitted} wait. */
     static void receive(Storage storage, List<KvCommand> commands, int uncommitted) {
-        long commitIndex = 1L + commands.size() - uncommitted;
+        Config config = new Config(1, List.of(1L, 1L), new TreeMap<>(Map.of(1L, POSITION.members())));
+        List<ByteString> log = new ArrayList<>(List.of(GroupCommands.adoptConfig(config)));
+        commands.forEach(command -> log.add(GroupCommands.clientCommand(command)));
+        receiveLog(storage, log, log.size() - uncommitted);
+    }
+
+    /** Gives the server a log of encoded commands, which it applies up to {@code commitIndex}. */
+    static void receiveLog(Storage storage, List<ByteString> log, long commitIndex) {
         AppendEntriesRequest.Builder request =
                 AppendEntriesRequest.newBuilder().setTerm(1).setLeader("n2").setLeaderCommit(commitIndex);
-        Config config = new Config(1, List.of(1L, 1L), new TreeMap<>(Map.of(1L, POSITION.members())));
-        Stream.concat(
-                        Stream.of(GroupCommands.adoptConfig(config)),
-                        commands.stream().map(GroupCommands::clientCommand))
-                .map(command -> LoggedCommand.newBuilder().setCommand(command).build())
-                .forEach(logged -> request.addEntriesBuilder().setTerm(1).setCommand(logged.toByteString()));
+        for (ByteString command : log) {
+            LoggedCommand logged =
+                    LoggedCommand.newBuilder().setCommand(command).build();
+            request.addEntriesBuilder().setTerm(1).setCommand(logged.toByteString());
+        }
         ServerDefinition server =
                 ProcessLayers.shardServer(CODE).define(1, POSITION, List.of(new Address("c")), ShardOptions.DEFAULT);
         OfflineNode node = new OfflineNode(server, storage, () -> {});
         node.call(RaftServiceGrpc.getAppendEntriesMethod(), request.build());
         assertThat(node.runUntil(() -> server.status().get().lastApplied() == commitIndex))
                 .isTrue();
+    }
+
+    /** Runs {@code code} on the storage of the stopped server. */
+    static RecoveredStore recover(Storage storage, Implementations code, Consumer<String> notices) {
+        return new RecoveredStore(
+                storage, POSITION, OptionalLong.of(1), code, RecoveredStore.Condition.INTACT, notices);
     }
 
     /** A lister that adds all keys and values to {@code target}. */

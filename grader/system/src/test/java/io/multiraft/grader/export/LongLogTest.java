@@ -14,13 +14,12 @@ import io.multiraft.storage.ForwardingStorage;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.WriteBatch;
 import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnMessages;
 import io.multiraft.txn.layer.TxnCommands;
-import io.multiraft.txn.rpc.TxnRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -68,11 +67,7 @@ class LongLogTest {
                 KvCommands.command(Operation.APPEND, "a", "+"),
                 TxnCommands.wrap(
                         Keys.ofText("a"),
-                        TxnRequest.newBuilder()
-                                .setType(TxnRequest.Type.RUN)
-                                .addAllOperations(
-                                        Transaction.EMPTY.append("a", "+").operations())
-                                .build()));
+                        TxnMessages.run(Transaction.EMPTY.append("a", "+").operations())));
     }
 
     @ParameterizedTest
@@ -83,14 +78,7 @@ class LongLogTest {
         CountingStorage storage = new CountingStorage();
         Follower.receive(storage, commands, COMMANDS);
         Map<String, String> exported = new TreeMap<>();
-        new RecoveredStore(
-                        storage,
-                        Follower.POSITION,
-                        OptionalLong.of(1),
-                        Follower.CODE,
-                        RecoveredStore.Condition.INTACT,
-                        notice -> {})
-                .list(new TreeSet<>(), Follower.listerInto(exported));
+        Follower.recover(storage, Follower.CODE, notice -> {}).list(new TreeSet<>(), Follower.listerInto(exported));
         assertThat(exported).isEqualTo(Map.of("a", LARGE + "+".repeat(COMMANDS)));
     }
 }

@@ -7,21 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigEncoding;
-import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.cluster.ReferenceGroup;
 import io.multiraft.grader.listing.KeyLister;
 import io.multiraft.grader.load.Implementations;
-import io.multiraft.host.server.GroupPosition;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.raft.StateMachine;
-import io.multiraft.raft.rpc.AppendEntriesRequest;
-import io.multiraft.raft.rpc.RaftServiceGrpc;
-import io.multiraft.service.record.LoggedCommand;
-import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.group.GroupCommands;
-import io.multiraft.solutions.lab4.TransactionFactory;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.MemoryStorage;
@@ -35,49 +28,28 @@ import io.multiraft.txn.rpc.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exports the storage of a follower whose leader has vanished. */
 class RecoveredStoreTest {
-    private static final GroupPosition POSITION =
-            GroupPosition.of(1, Stream.of("n1", "n2", "n3").map(Address::new).toList());
-    private static final Implementations CODE = ReferenceGroup.codeWith(new TransactionFactory());
-
     private final Storage storage = new MemoryStorage(MemoryStorage.Image.EMPTY);
     private final List<String> notices = new ArrayList<>();
     private final List<String> entries = new ArrayList<>();
 
     /** The follower has these commands in its log, but knows only of the first that it is committed. */
     private void receive(ByteString... commands) {
-        AppendEntriesRequest.Builder request =
-                AppendEntriesRequest.newBuilder().setTerm(1).setLeader("n2").setLeaderCommit(1);
-        for (ByteString command : commands) {
-            request.addEntriesBuilder()
-                    .setTerm(1)
-                    .setCommand(LoggedCommand.newBuilder()
-                            .setCommand(command)
-                            .build()
-                            .toByteString());
-        }
-        new OfflineNode(
-                        ProcessLayers.shardServer(CODE)
-                                .define(1, POSITION, List.of(new Address("c")), ShardOptions.DEFAULT),
-                        storage,
-                        () -> {})
-                .call(RaftServiceGrpc.getAppendEntriesMethod(), request.build());
+        Follower.receiveLog(storage, List.of(commands), 1);
     }
 
     private static ByteString config(long version, Long... owners) {
         return GroupCommands.adoptConfig(new Config(
                 version,
                 List.of(owners),
-                new TreeMap<>(Map.of(1L, POSITION.members(), 2L, List.of(new Address("other"))))));
+                new TreeMap<>(Map.of(1L, Follower.POSITION.members(), 2L, List.of(new Address("other"))))));
     }
 
     /** Of two buckets, the key d is in bucket 0, and the key a in bucket 1. */
@@ -87,8 +59,7 @@ class RecoveredStoreTest {
 
     private List<String> export(Integer... buckets) {
         entries.clear();
-        RecoveredStore store = new RecoveredStore(
-                storage, POSITION, OptionalLong.of(1), CODE, RecoveredStore.Condition.INTACT, notices::add);
+        RecoveredStore store = Follower.recover(storage, Follower.CODE, notices::add);
         return store.list(
                 new TreeSet<>(List.of(buckets)),
                 new KeyLister(
@@ -171,8 +142,7 @@ class RecoveredStoreTest {
         receive(config(1, 1L, 1L), prepare(), inBucket1(TxnMessages.finish(7, true)));
         Implementations older = ReferenceGroup.codeWith(new NoTransactions());
 
-        assertThatThrownBy(() -> new RecoveredStore(
-                        storage, POSITION, OptionalLong.of(1), older, RecoveredStore.Condition.INTACT, notices::add))
+        assertThatThrownBy(() -> Follower.recover(storage, older, notices::add))
                 .hasMessageContainingAll("4E", "--impl");
         assertThat(export()).isEmpty();
         assertThat(entries).containsExactly("anew", "bnew");

@@ -10,7 +10,6 @@ import io.multiraft.client.KeyValueStore;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.cluster.ReferenceGroup;
@@ -36,7 +35,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -109,10 +107,7 @@ class RealTransactionsTest {
                 position -> ProcessLayers.shardServer(CODE)
                         .define(1, position, configServers.addresses, ShardOptions.DEFAULT));
         ReferenceGroup.start(List.of(configServers, group));
-        try (BlockingConfigClient admin =
-                BlockingConfigClient.open(Destination.sharded(configServers.addresses), TIMEOUT)) {
-            admin.execute(ConfigCommands.join(new TreeMap<>(Map.of(1L, group.addresses))));
-        }
+        configServers.change(ConfigCommands.join(Map.of(1L, group.addresses)));
         store = KeyValueStore.connect(configServers.addresses.get(0).text(), TIMEOUT);
     }
 
@@ -129,14 +124,10 @@ class RealTransactionsTest {
         configServers.close();
     }
 
-    private static Destination cluster() {
-        return Destination.sharded(configServers.addresses);
-    }
-
     private static Bank newBank(long seed) {
-        return new Bank(
-                () -> cluster().createTxnClient(CODE::transactions, KvClientOptions.DEFAULT.withDeadline(TIMEOUT)),
-                seed);
+        Destination cluster = Destination.sharded(configServers.addresses);
+        KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(TIMEOUT);
+        return new Bank(() -> cluster.createTxnClient(CODE::transactions, options), seed);
     }
 
     private static void check(Bank bank, Duration limit) throws InterruptedException {

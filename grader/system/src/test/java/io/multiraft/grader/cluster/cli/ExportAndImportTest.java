@@ -13,6 +13,7 @@ import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.ProcessLayers;
+import io.multiraft.grader.cluster.ReferenceGroup;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.export.JsonLine;
@@ -24,7 +25,7 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.testing.Polling;
+import io.multiraft.grader.testing.Programs;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.server.Server;
 import io.multiraft.host.server.ServerDefinition;
@@ -36,7 +37,6 @@ import io.multiraft.shard.ShardOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -193,24 +193,22 @@ class ExportAndImportTest {
 
     private static void moveToGroup2(BlockingConfigClient admin, List<Address> group) {
         admin.execute(ConfigCommands.move(0, 2));
-        Polling polling = new Polling();
-        while (ShardedStatusQuery.queryGroup(2, group).buckets().stream()
-                .noneMatch(bucket -> bucket.status().equals("serving"))) {
-            polling.pause("group 2 serves no bucket");
-        }
+        ReferenceGroup.await(
+                () -> ShardedStatusQuery.queryGroup(2, group).buckets(),
+                buckets -> buckets.stream().anyMatch(bucket -> bucket.status().equals("serving")));
     }
 
     private String runExample() throws IOException {
-        Process example = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "docs/examples/client/Example.java",
-                        first)
-                .directory(LabHome.path().toFile())
-                .redirectErrorStream(true)
-                .start();
-        return new String(example.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String classPath = System.getProperty("java.class.path");
+        return Programs.run(
+                0,
+                LabHome.path(),
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath,
+                "docs/examples/client/Example.java",
+                first);
     }
 }
