@@ -112,7 +112,6 @@ final class SessionPool {
             RequiredCluster requiredCluster,
             UnaryOperator<NodeContext> network,
             List<Node> nodes) {
-
         try {
             return ClientHost.open(HostConfig.clientOf(requiredCluster).withListener(listener), network, nodes);
         } catch (IOException | CompletionException e) {

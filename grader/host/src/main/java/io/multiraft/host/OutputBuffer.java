@@ -9,10 +9,10 @@ import io.multiraft.host.transport.TransportListener;
 import io.multiraft.node.port.NodeEffect;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 final class OutputBuffer {
     private final Transport transport;
     private final int maxPendingRequests;
-    private final Map<Long, TransportListener.ReplySender> pendingRequests = new LinkedHashMap<>();
+    private final SequencedMap<Long, TransportListener.ReplySender> pendingRequests = new LinkedHashMap<>();
     private final Map<Long, CompletableFuture<ByteString>> pendingTasks = new HashMap<>();
     private final List<NodeEffect> heldEffects = new ArrayList<>();
     private final List<NodeEffect.Call> callsBeforeFsync = new ArrayList<>();
@@ -38,9 +38,7 @@ final class OutputBuffer {
     long register(TransportListener.ReplySender replySender) {
         if (pendingRequests.size() >= maxPendingRequests) {
             // A node need not reply to every request. The oldest one is the least likely to get a reply.
-            Iterator<Long> oldest = pendingRequests.keySet().iterator();
-            oldest.next();
-            oldest.remove();
+            pendingRequests.pollFirstEntry();
         }
         pendingRequests.put(++lastId, replySender);
         return lastId;

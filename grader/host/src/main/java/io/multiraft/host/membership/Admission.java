@@ -111,7 +111,6 @@ record Admission(Greeting self, Map<String, Greeting> replies, Set<String> absen
 
     @Override
     public Identity admitted() {
-
         List<String> clusters = identities()
                 .filter(Identities::isAdmitted)
                 .map(Identity::getCluster)

@@ -19,7 +19,7 @@ import java.util.function.ToLongFunction;
  * The rules for the methods that every server has. The host cannot tell whether an entry or a snapshot is valid,
  * because their formats belong to the code of the labs. So only members of the group can act as its leader.
  */
-final class GroupRequestRules {
+record GroupRequestRules(ServerDefinition definition, Runnable onRequestOfLeader) {
     /** Leaves room for all later elections, so that the term never overflows. */
     private static final long MAX_TERM = 1L << 52;
 
@@ -28,14 +28,6 @@ final class GroupRequestRules {
 
     private static final Status NO_MEMBER =
             Status.PERMISSION_DENIED.withDescription("only a member of the group may send this request");
-
-    private final ServerDefinition definition;
-    private final Runnable onRequestOfLeader;
-
-    GroupRequestRules(ServerDefinition definition, Runnable onRequestOfLeader) {
-        this.definition = definition;
-        this.onRequestOfLeader = onRequestOfLeader;
-    }
 
     /** These rules together with those of the definition. */
     RequestRules all() {

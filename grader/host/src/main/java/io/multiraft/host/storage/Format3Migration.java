@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
@@ -9,7 +10,6 @@ import io.multiraft.storage.StoredRecord;
 import io.multiraft.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -76,9 +76,7 @@ final class Format3Migration {
 
     private static List<StoredRecord> readAll(Cursor cursor) {
         try (cursor) {
-            List<StoredRecord> records = new ArrayList<>();
-            cursor.forEachRemaining(records::add);
-            return records;
+            return ImmutableList.copyOf(cursor);
         }
     }
 }

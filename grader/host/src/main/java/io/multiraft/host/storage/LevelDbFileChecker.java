@@ -56,8 +56,7 @@ final class LevelDbFileChecker {
         this.tables = folder.tables();
         this.manifestFile = folder.currentManifest().orElse(folder.firstManifest());
         // The native LevelDB does not sync its first manifest. It is replaced before the first flush ends, and until
-        // then
-        // the write-ahead log has all data.
+        // then the write-ahead log has all data.
         boolean hasFirstManifest = folder.currentManifest().equals(Optional.of(folder.firstManifest()));
         this.isNew = tables.isEmpty() && (hasFirstManifest || (logs.isEmpty() && !Files.exists(folder.current())));
     }

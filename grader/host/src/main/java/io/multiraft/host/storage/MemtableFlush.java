@@ -65,8 +65,7 @@ final class MemtableFlush {
         batch.add(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
         batch.write();
         // The caller removes the obsolete segments next. But when LevelDB is opened, a damaged last batch can pass for
-        // a
-        // torn one and be dropped. So the last batch only repeats the checkpoint.
+        // a torn one and be dropped. So the last batch only repeats the checkpoint.
         batch.add(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
         batch.write();
     }

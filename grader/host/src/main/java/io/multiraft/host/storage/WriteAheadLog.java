@@ -2,10 +2,10 @@
 package io.multiraft.host.storage;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,17 +94,12 @@ final class WriteAheadLog implements AutoCloseable {
     record Header(long number, int size, int previousSegmentEnd) {
 
         byte[] toBytes() {
-            byte[] bytes = new byte[Long.BYTES + 2 * Integer.BYTES];
-            try {
-                CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-                out.writeFixed64NoTag(number);
-                out.writeFixed32NoTag(size);
-                out.writeFixed32NoTag(previousSegmentEnd);
-                out.checkNoSpaceLeft();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e); // cannot happen in memory
-            }
-            return bytes;
+            return ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .putLong(number)
+                    .putInt(size)
+                    .putInt(previousSegmentEnd)
+                    .array();
         }
 
         /**

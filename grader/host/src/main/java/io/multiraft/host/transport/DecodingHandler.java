@@ -32,7 +32,11 @@ final class DecodingHandler<R> implements ServerCallHandler<Object, R> {
     static ServerServiceDefinition protect(ServerServiceDefinition service) {
         List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
         service.getMethods().forEach(method -> methods.add(new DecodingHandler<>(method).definition()));
-        ServiceDescriptor original = service.getServiceDescriptor();
+        return withMethods(service.getServiceDescriptor(), methods);
+    }
+
+    /** A service with other methods. It keeps the name and the schema of {@code original}, which reflection needs. */
+    static ServerServiceDefinition withMethods(ServiceDescriptor original, List<ServerMethodDefinition<?, ?>> methods) {
         ServiceDescriptor.Builder descriptor =
                 ServiceDescriptor.newBuilder(original.getName()).setSchemaDescriptor(original.getSchemaDescriptor());
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));

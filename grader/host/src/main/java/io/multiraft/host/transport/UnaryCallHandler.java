@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
@@ -17,6 +18,8 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -56,14 +59,10 @@ final class UnaryCallHandler implements ServerCallHandler<ByteString, ByteString
      * @throws IllegalArgumentException if one of the methods is not unary
      */
     ServerServiceDefinition definitionOf(ServiceDescriptor service) {
-        // Server reflection needs the schema.
-        ServiceDescriptor.Builder bytesService =
-                ServiceDescriptor.newBuilder(service.getName()).setSchemaDescriptor(service.getSchemaDescriptor());
-        service.getMethods().forEach(method -> bytesService.addMethod(withByteStrings(method)));
-        ServiceDescriptor descriptor = bytesService.build();
-        ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor);
-        descriptor.getMethods().forEach(method -> definition.addMethod(castToByteStrings(method), this));
-        return definition.build();
+        List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
+        service.getMethods()
+                .forEach(method -> methods.add(ServerMethodDefinition.create(withByteStrings(method), this)));
+        return DecodingHandler.withMethods(service, methods);
     }
 
     private static MethodDescriptor<ByteString, ByteString> withByteStrings(MethodDescriptor<?, ?> method) {
@@ -72,11 +71,6 @@ final class UnaryCallHandler implements ServerCallHandler<ByteString, ByteString
         }
         return method.toBuilder(new ByteStringMarshaller(), new ByteStringMarshaller())
                 .build();
-    }
-
-    @SuppressWarnings("unchecked") // created by withByteStrings
-    private static MethodDescriptor<ByteString, ByteString> castToByteStrings(MethodDescriptor<?, ?> method) {
-        return (MethodDescriptor<ByteString, ByteString>) method;
     }
 
     /** The name that the caller gives in its headers, or else its remote address. */
