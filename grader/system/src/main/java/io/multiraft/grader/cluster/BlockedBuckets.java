@@ -67,7 +67,7 @@ public final class BlockedBuckets {
     }
 
     /** The buckets that each group gives or gets. */
-    private static SortedMap<Long, List<Integer>> movedBuckets(Config before, Config after) {
+    static SortedMap<Long, List<Integer>> movedBuckets(Config before, Config after) {
         SortedMap<Long, List<Integer>> moved = new TreeMap<>();
         for (int bucket = 0; bucket < after.buckets().size(); bucket++) {
             List<Long> owners =

@@ -8,8 +8,8 @@ import io.multiraft.node.Address;
 import io.multiraft.shard.ShardLayers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -91,21 +91,10 @@ public final class ChangeCheck {
     }
 
     private static SortedMap<Long, List<Address>> concernedGroups(Config before, Config after) {
-        SortedMap<Long, List<Address>> concerned = new TreeMap<>(after.groups());
-        concerned.keySet().removeAll(before.groups().keySet());
-        for (int bucket = 0; bucket < after.buckets().size(); bucket++) {
-            if (!before.buckets().get(bucket).equals(after.buckets().get(bucket))) {
-                addOwner(concerned, before, bucket);
-                addOwner(concerned, after, bucket);
-            }
-        }
-        return concerned;
-    }
-
-    private static void addOwner(Map<Long, List<Address>> groups, Config config, int bucket) {
-        long gid = config.buckets().get(bucket);
-        if (config.groups().containsKey(gid)) {
-            groups.put(gid, config.groups().get(gid));
-        }
+        SortedMap<Long, List<Address>> groups = new TreeMap<>(before.groups());
+        groups.putAll(after.groups());
+        Set<Long> transferring = BlockedBuckets.movedBuckets(before, after).keySet();
+        groups.keySet().removeIf(gid -> before.groups().containsKey(gid) && !transferring.contains(gid));
+        return groups;
     }
 }

@@ -18,12 +18,7 @@ import java.util.TreeMap;
  * Finds the servers of groups whose members may have changed. A configuration always lists the addresses with which a
  * group has joined; the config servers know the later ones apart from it.
  */
-public final class CurrentMembers {
-    private final Map<String, KnownGroup> changedGroups;
-
-    private CurrentMembers(Map<String, KnownGroup> changedGroups) {
-        this.changedGroups = changedGroups;
-    }
+public record CurrentMembers(Map<String, KnownGroup> changedGroups) {
 
     /** Asks {@code configServers} which groups have changed. */
     public static CurrentMembers knownTo(List<Address> configServers, UnaryCalls calls) {

@@ -63,6 +63,10 @@ public final class GroupAdmin implements AutoCloseable {
                     view().hasLatest() ? view().getLatest() : view().getGroup().getMembers());
         }
 
+        String formatVoters() {
+            return Addresses.format(members().voters());
+        }
+
         boolean isChanging() {
             return members().index() > view().getGroup().getMembers().getIndex();
         }
@@ -207,15 +211,11 @@ public final class GroupAdmin implements AutoCloseable {
         requireUnused(leader, server);
         Optional<GroupView> view = client.describe(server);
         if (view.isEmpty()) {
-            return Optional.of(Text.of(
-                    "group.new-server",
-                    server,
-                    Addresses.format(leader.members().voters())));
+            return Optional.of(Text.of("group.new-server", server, leader.formatVoters()));
         }
         requireJoining(leader, server, view.get());
         if (!view.get().hasGroupToJoin()) {
-            return Optional.of(Text.of(
-                    "group.contact", server, Addresses.format(leader.members().voters())));
+            return Optional.of(Text.of("group.contact", server, leader.formatVoters()));
         }
         request(leader, Kind.ADD_LEARNER, server);
         return waitFor("group.commit");
@@ -243,10 +243,7 @@ public final class GroupAdmin implements AutoCloseable {
                 || (view.hasGroup() && !leader.leads(view.getGroup()))) {
             throw refused(Text.of("group.not-joining", server, name));
         } else if (view.hasGroupToJoin() && !leader.leads(view.getGroupToJoin())) {
-            throw refused(Text.of(
-                    "group.joins-other-cluster",
-                    server,
-                    Addresses.format(leader.members().voters())));
+            throw refused(Text.of("group.joins-other-cluster", server, leader.formatVoters()));
         }
     }
 

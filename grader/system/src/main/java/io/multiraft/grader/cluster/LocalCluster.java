@@ -186,9 +186,7 @@ public record LocalCluster(
 
     /** Addresses on this machine with {@link #freePorts}. */
     public static List<Address> freeAddresses(int count) {
-        return freePorts(count).stream()
-                .map(port -> new Address(HOST + ":" + port))
-                .toList();
+        return localAddresses(count, 0);
     }
 
     /** A copy whose servers have other timeouts than the {@linkplain ServerTimeouts#SHORT short} ones. */

@@ -23,18 +23,8 @@ import java.util.function.LongPredicate;
  * Keeps a change of the configuration from giving buckets to a group that the config servers would refuse. No later change
  * would bring these buckets back, because their next owner must get them from that group.
  */
-public final class ReceiverCheck {
+public record ReceiverCheck(List<Address> configServers, UnaryCalls calls, LongPredicate hasLostDirectories) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-
-    private final List<Address> configServers;
-    private final UnaryCalls calls;
-    private final LongPredicate hasLostDirectories;
-
-    ReceiverCheck(List<Address> configServers, UnaryCalls calls, LongPredicate hasLostDirectories) {
-        this.hasLostDirectories = hasLostDirectories;
-        this.configServers = configServers;
-        this.calls = calls;
-    }
 
     /** {@code local} is the folder of a local cluster, which counts only if that cluster has these config servers. */
     public ReceiverCheck(List<Address> configServers, UnaryCalls calls, LocalMembers local) {

@@ -27,14 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Queries the status of the config servers and of all groups in the latest configuration. */
-public final class ShardedStatusQuery {
-    private final List<Address> configServers;
-    private final GrpcCalls calls;
-
-    public ShardedStatusQuery(List<Address> configServers, GrpcCalls calls) {
-        this.configServers = configServers;
-        this.calls = calls;
-    }
+public record ShardedStatusQuery(List<Address> configServers, GrpcCalls calls) {
 
     /**
      * What a group stores of a bucket.

@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,11 +40,7 @@ public final class TemporaryCluster implements AutoCloseable {
 
     /** {@code count} lists of addresses, each with a free port for each of three servers. */
     public static List<List<String>> freeAddresses(int count) {
-        return Lists.partition(
-                LocalCluster.freePorts(count * SERVERS).stream()
-                        .map(port -> "127.0.0.1:" + port)
-                        .toList(),
-                SERVERS);
+        return Lists.partition(Lists.transform(LocalCluster.freeAddresses(count * SERVERS), Address::text), SERVERS);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.Timers;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
@@ -18,7 +19,6 @@ import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.storage.Storage;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +44,7 @@ final class OfflineNode {
     private final NodeRuntime runtime;
     private final Runnable afterEvent;
     private final Deque<NodeEvent> events = new ArrayDeque<>();
-    private final Map<String, Long> timers = new HashMap<>();
+    private final Timers timers = new Timers();
     private final Map<Long, ByteString> replies = new HashMap<>();
     private long nowMicros;
     private long lastRequestId;
@@ -60,7 +60,8 @@ final class OfflineNode {
     boolean runUntil(BooleanSupplier condition) {
         long deadlineMicros = nowMicros + PATIENCE_MICROS;
         while (!condition.getAsBoolean()) {
-            if (nowMicros > deadlineMicros || (events.isEmpty() && timers.isEmpty())) {
+            if (nowMicros > deadlineMicros
+                    || (events.isEmpty() && timers.nextDueMicros().isEmpty())) {
                 return false;
             }
             deliver(nextEvent());
@@ -81,22 +82,19 @@ final class OfflineNode {
 
     private NodeEvent nextEvent() {
         nowMicros += EVENT_MICROS;
-        Optional<String> due = timers.keySet().stream()
-                .min(Comparator.comparing(timers::get))
-                .filter(name -> events.isEmpty() || timers.get(name) <= nowMicros);
-        due.ifPresent(name -> {
-            nowMicros = Math.max(nowMicros, timers.remove(name));
-            events.addFirst(new NodeEvent.TimerFired(name));
-        });
-        return events.remove();
+        if (events.isEmpty()) {
+            nowMicros = Math.max(nowMicros, timers.nextDueMicros().orElseThrow());
+        }
+        Optional<String> due = timers.pollDue(nowMicros);
+        return due.isPresent() ? new NodeEvent.TimerFired(due.get()) : events.remove();
     }
 
     private void deliver(NodeEvent event) {
         for (NodeEffect effect : effectsOf(event)) {
             if (effect instanceof NodeEffect.SetTimer timer) {
-                timers.put(timer.name(), nowMicros + timer.delayMicros());
+                timers.set(timer.name(), nowMicros + timer.delayMicros());
             } else if (effect instanceof NodeEffect.CancelTimer timer) {
-                timers.remove(timer.name());
+                timers.cancel(timer.name());
             } else if (effect instanceof NodeEffect.Reply reply) {
                 replies.put(reply.requestId(), reply.payload());
             } else if (effect instanceof NodeEffect.Call call) {

@@ -238,7 +238,6 @@ final class Bank implements AutoCloseable {
 
     @Override
     public void close() {
-
         clients.close();
     }
 }

@@ -160,7 +160,6 @@ final class BulkData implements AutoCloseable {
 
     @Override
     public void close() {
-
         clients.close();
     }
 }

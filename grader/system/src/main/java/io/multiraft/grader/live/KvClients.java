@@ -88,7 +88,6 @@ final class KvClients implements AutoCloseable {
 
     @Override
     public void close() {
-
         clients.close();
     }
 

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +33,7 @@ final class Link implements AutoCloseable {
     private final LinkFaults forwardFaults;
     private final LinkFaults backwardFaults;
     private final ServerSocket listener;
-    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicLong relayedBytes = new AtomicLong();
     private volatile OptionalInt targetPort = OptionalInt.empty();
 
@@ -62,7 +63,7 @@ final class Link implements AutoCloseable {
 
     /** Closes all connections; data in flight is lost. */
     void reset() {
-        connections.forEach(Connection::close);
+        sockets.forEach(this::disconnect);
     }
 
     @Override
@@ -96,45 +97,34 @@ final class Link implements AutoCloseable {
         }
         caller.setTcpNoDelay(true);
         callee.setTcpNoDelay(true);
-        Connection connection = new Connection(caller, callee);
-        connections.add(connection);
-        startDaemon("forward", () -> connection.relay(caller, callee, forwardFaults));
-        startDaemon("backward", () -> connection.relay(callee, caller, backwardFaults));
+        sockets.addAll(List.of(caller, callee));
+        startDaemon("forward", () -> relay(caller, callee, forwardFaults));
+        startDaemon("backward", () -> relay(callee, caller, backwardFaults));
     }
 
-    private final class Connection {
-        private final Socket caller;
-        private final Socket callee;
-
-        Connection(Socket caller, Socket callee) {
-            this.caller = caller;
-            this.callee = callee;
-        }
-
-        private void relay(Socket from, Socket to, LinkFaults faults) {
-            byte[] chunk = new byte[CHUNK_BYTES];
-            try {
-                InputStream in = from.getInputStream();
-                OutputStream out = to.getOutputStream();
-                for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                    faults.awaitPassage();
-                    out.write(chunk, 0, read);
-                    relayedBytes.addAndGet(read);
-                }
-                faults.awaitPassage(); // a cut link also hides that the connection was closed
-            } catch (IOException e) {
-                // one side has closed its connection; the other one is closed below
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+    private void relay(Socket from, Socket to, LinkFaults faults) {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        try {
+            InputStream in = from.getInputStream();
+            OutputStream out = to.getOutputStream();
+            for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
+                faults.awaitPassage();
+                out.write(chunk, 0, read);
+                relayedBytes.addAndGet(read);
             }
-            close();
+            faults.awaitPassage(); // a cut link also hides that the connection was closed
+        } catch (IOException e) {
+            // one side has closed its connection; the other one is closed below
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
+        disconnect(from);
+        disconnect(to);
+    }
 
-        void close() {
-            closeQuietly(caller);
-            closeQuietly(callee);
-            connections.remove(this);
-        }
+    private void disconnect(Socket socket) {
+        closeQuietly(socket);
+        sockets.remove(socket);
     }
 
     private void startDaemon(String purpose, Runnable task) {

@@ -21,14 +21,12 @@ final class LinkFaults {
 
     /** Removes {@code fault}. */
     synchronized void heal(Object fault) {
-
         delayMillisByFault.remove(fault);
         notifyAll();
     }
 
     /** Removes all faults. */
     synchronized void healAll() {
-
         delayMillisByFault.clear();
         notifyAll();
     }

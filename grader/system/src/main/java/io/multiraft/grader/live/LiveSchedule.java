@@ -119,7 +119,8 @@ public record LiveSchedule(long seed, int seconds, long compactAfterBytes, List<
     public static LiveSchedule generate(long seed, int seconds, int groups) {
         SimRandom random = SimRandom.of(seed, RANDOM_STREAM);
         double scale = Math.min(1, seconds / MIN_SECONDS_WITHOUT_SCALING);
-        List<Kind> firstRound = shuffled(List.copyOf(TARGETS.keySet()), random);
+        List<Kind> firstRound = new ArrayList<>(TARGETS.keySet());
+        Collections.shuffle(firstRound, random);
         List<Episode> episodes = new ArrayList<>();
         long millis = 0;
         while (episodes.size() < firstRound.size() || millis < seconds * 1_000L) {
@@ -212,13 +213,5 @@ public record LiveSchedule(long seed, int seconds, long compactAfterBytes, List<
 
     private static long scaled(long millis, double scale) {
         return (long) (millis * scale);
-    }
-
-    private static <T> List<T> shuffled(List<T> items, SimRandom random) {
-        List<T> shuffled = new ArrayList<>(items);
-        for (int i = shuffled.size() - 1; i > 0; i--) {
-            Collections.swap(shuffled, i, random.nextInt(i + 1));
-        }
-        return shuffled;
     }
 }

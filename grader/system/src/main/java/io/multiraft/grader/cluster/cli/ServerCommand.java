@@ -53,9 +53,7 @@ public final class ServerCommand {
             @Mixin ServerRunner server,
             @Option(names = "--config", paramLabel = "HOST:PORT,…", required = true) String config,
             @Mixin StoreLayerOptions layers) {
-        if (gid <= Config.UNASSIGNED) {
-            throw new IllegalArgumentException(Text.format("usage.value-not-positive", "--gid", gid));
-        }
+        ServerRunner.requirePositive("--gid", gid);
         GroupPosition position = server.position();
         List<Address> configServers = Addresses.parseWithoutLookup("--config", config);
 

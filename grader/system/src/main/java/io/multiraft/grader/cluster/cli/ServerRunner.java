@@ -85,9 +85,8 @@ final class ServerRunner extends CommandOutput {
 
     private GroupPosition joiningPosition() {
         Address address = Addresses.parseOne("--join", join.strip());
-        if (id < 1) {
-            throw new IllegalArgumentException(Text.format("usage.value-not-positive", "--id", id));
-        } else if (peers().contains(address)) {
+        requirePositive("--id", id);
+        if (peers().contains(address)) {
             throw new IllegalArgumentException(Text.format("cluster.joining-among-peers", address));
         }
         return new GroupPosition(id, address, peers());
@@ -99,10 +98,7 @@ final class ServerRunner extends CommandOutput {
 
     /** Options of the replicated service. */
     ServiceOptions serviceOptions() {
-        if (compactAfterBytes < 1) {
-            throw new IllegalArgumentException(
-                    Text.format("usage.value-not-positive", "--compact-after", compactAfterBytes));
-        }
+        requirePositive("--compact-after", compactAfterBytes);
         return timeouts().service().withCompactAfterBytes(compactAfterBytes);
     }
 
@@ -111,11 +107,14 @@ final class ServerRunner extends CommandOutput {
     }
 
     private long diskBytesPerSecond() {
-        if (diskKilobytesPerSecond != null && diskKilobytesPerSecond < 1) {
-            throw new IllegalArgumentException(
-                    Text.format("usage.value-not-positive", "--disk-rate", diskKilobytesPerSecond));
+        return diskKilobytesPerSecond == null ? 0 : 1_000 * requirePositive("--disk-rate", diskKilobytesPerSecond);
+    }
+
+    static long requirePositive(String option, long value) {
+        if (value < 1) {
+            throw new IllegalArgumentException(Text.format("usage.value-not-positive", option, value));
         }
-        return diskKilobytesPerSecond == null ? 0 : 1_000L * diskKilobytesPerSecond;
+        return value;
     }
 
     /** Runs a server with the code of {@code layers} until it stops, and returns the exit code. */
