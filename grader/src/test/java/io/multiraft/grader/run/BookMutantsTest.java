@@ -15,7 +15,7 @@ import io.multiraft.grader.mutants.PatchRunner;
 import io.multiraft.grader.mutants.TaskEvaluation;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,13 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A reader who does what the book prints fails the check of a task, and is told why. */
 @Tag("release")
 class BookMutantsTest {
+    @AutoClose
     private static final PatchRunner RUNNER = new PatchRunner(HOME, 1, 0, 1);
-    private static final TaskEvaluation EVALUATION = new TaskEvaluation(HOME, RUNNER);
 
-    @AfterAll
-    static void endProcesses() {
-        RUNNER.close();
-    }
+    private static final TaskEvaluation EVALUATION = new TaskEvaluation(HOME, RUNNER);
 
     @ParameterizedTest
     @CsvSource({

@@ -1,22 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import static io.multiraft.grader.testing.SampleFiles.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.load.ImplementationChoice;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
-import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,43 +24,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CumulativeStepsTest {
     // The last stages of labs 2 to 4 are the reference itself (see StagesTest), which other tests grade.
 
-    private static final Path HOME = Path.of(System.getProperty("lab.home"));
-
-    // All gradings share their processes, in which the simulator is then compiled only once.
-    private static final WorkerPool WORKERS = new WorkerPool(1, List.of());
-    private static final CrossProcessCheck CROSS_CHECK = new CrossProcessCheck();
+    @AutoClose
+    private static final SharedProcesses PROCESSES = new SharedProcesses(List.of());
 
     @TempDir
     private Path folder;
 
-    @AfterAll
-    static void endProcesses() {
-        WORKERS.close();
-        CROSS_CHECK.close();
+    @ParameterizedTest
+    @ValueSource(strings = {"lab1", "lab2", "lab3", "lab4"})
+    void noStepOfTheSkeletonIsStarted(String lab) {
+        assertThat(assertPointsUpTo("", lab).allSteps())
+                .allMatch(step -> step.status() == GradeReport.Status.NOT_STARTED);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "1A", "1B", "1C", "1D"})
-    void completedStepsOfLab1EarnTheirPoints(String lastStep) {
-        assertPointsUpTo(lastStep, "lab1");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "2A", "2B", "2C"})
-    void completedStepsOfLab2EarnTheirPoints(String lastStep) {
-        assertPointsUpTo(lastStep, "lab2");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "3A", "3B"})
-    void completedStepsOfLab3EarnTheirPoints(String lastStep) {
-        assertPointsUpTo(lastStep, "lab3");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "4A", "4B", "4C"})
-    void completedStepsOfLab4EarnTheirPoints(String lastStep) {
-        assertPointsUpTo(lastStep, "lab4");
+    @ValueSource(strings = {"1A", "1B", "1C", "1D", "2A", "2B", "2C", "3A", "3B", "4A", "4B", "4C"})
+    void completedStepsEarnTheirPoints(String lastStep) {
+        assertPointsUpTo(lastStep, LabStep.named(lastStep).lab());
     }
 
     @ParameterizedTest
@@ -88,31 +64,23 @@ class CumulativeStepsTest {
             new SkeletonFolder(repository)
                     .write(Skeleton.upTo(each.equals(lab) ? lastStep : lastStepOfOtherLabs(lastStep), HOME, each));
         }
-        ImplementationChoice choice = ImplementationChoice.all(repository.toString());
-        for (Layer layer : LabDescription.named(lab).layers()) {
-            choice = layer.belongsTo(lab) ? choice : choice.with(layer, "reference");
-        }
-        List<TestCase> tests = TestCase.withRandomRuns(new TestCatalogue().select(targets), schedules(lastStep));
 
-        GradingRequest request = GradingRequest.of(HOME, Purpose.PRACTICE, choice, Selection.of(tests));
-        return new PiecewiseGrading(request.runWith(Optional.empty(), 1), GradingProgress.NONE)
-                .grade(tests, new Processes(WORKERS, CROSS_CHECK));
+        List<TestCase> tests = TestCase.withRandomRuns(new TestCatalogue().select(targets), schedules(lastStep));
+        return PROCESSES.grade(RunFixture.onlyLab(lab, repository.toString()), tests);
     }
 
-    private void assertPointsUpTo(String lastStep, String lab) {
+    private GradeReport assertPointsUpTo(String lastStep, String lab) {
         GradeReport report = grade(lastStep, lab, List.of(lab));
         Map<String, String> expected = new LinkedHashMap<>();
         Map<String, String> scores = new LinkedHashMap<>();
         report.allSteps().forEach(step -> {
             expected.put(step.step(), (step.step().compareTo(lastStep) <= 0 ? step.max() : 0) + "/" + step.max());
             scores.put(step.step(), step.score() + "/" + step.max());
-            if (lastStep.isEmpty()) {
-                assertThat(step.status()).isEqualTo(GradeReport.Status.NOT_STARTED);
-            }
         });
         assertThat(report.max()).isEqualTo(100);
         assertThat(scores).isEqualTo(expected).hasSizeGreaterThanOrEqualTo(3);
         assertThat(report.hasErrors()).isFalse();
+        return report;
     }
 
     /** The last completed step of the other labs. Step 2D also needs code in lab 1. */

@@ -64,9 +64,7 @@ public record Design(String lab, Map<String, String> sources) {
 
         /** Executes the first runs of a test, as {@code grade --seed} chooses them. */
         public RunOutcome run(String testName, long seed, int maxRuns) {
-            TestCase test = RunFixture.test(testName).limitedTo(maxRuns);
-            List<Long> seeds = RunSeeds.from(seed).of(test.method(), 0, test.runs());
-            return runner.execute(new RunRequest.Runs(test.method(), classes, seeds));
+            return runner.execute(RunFixture.runsOf(RunFixture.test(testName).limitedTo(maxRuns), classes, seed));
         }
 
         /** The tests of a lab or step that do not pass, each with its name, the property and the message. */

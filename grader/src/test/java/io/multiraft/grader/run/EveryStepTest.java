@@ -3,17 +3,12 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.ImplementationChoice;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
-import io.multiraft.grader.report.Purpose;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,17 +16,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The reference passes every step, also the warm-up and the optional ones, and the skeleton passes none. */
 class EveryStepTest {
-    private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final ImplementationChoice REFERENCE = ImplementationChoice.all("reference");
     private static final int FEW_RUNS = 2;
-    private static final WorkerPool WORKERS = new WorkerPool(1, List.of());
-    private static final CrossProcessCheck CROSS_CHECK = new CrossProcessCheck();
 
-    @AfterAll
-    static void endProcesses() {
-        WORKERS.close();
-        CROSS_CHECK.close();
-    }
+    @AutoClose
+    private static final SharedProcesses PROCESSES = new SharedProcesses(List.of());
 
     static Stream<Named<LabStep>> steps() {
         return LabStep.ALL.stream().map(step -> Named.of(step.name(), step));
@@ -57,12 +46,7 @@ class EveryStepTest {
     @ParameterizedTest
     @MethodSource("steps")
     void theSkeletonEarnsNothing(LabStep step) {
-        ImplementationChoice choice = ImplementationChoice.all("mine");
-        for (Layer layer : LabDescription.named(step.lab()).layers()) {
-            choice = layer.belongsTo(step.lab()) ? choice : choice.with(layer, "reference");
-        }
-
-        GradeReport report = grade(choice, withFewRuns(step));
+        GradeReport report = PROCESSES.grade(RunFixture.onlyLab(step.lab(), "mine"), withFewRuns(step));
 
         assertThat(report.score()).isZero();
         assertThat(report.allSteps().map(GradeReport.Step::status))
@@ -71,7 +55,7 @@ class EveryStepTest {
     }
 
     private static void assertReferencePasses(List<TestCase> tests) {
-        assertThat(grade(REFERENCE, tests).allSteps().flatMap(step -> step.tests().stream()))
+        assertThat(PROCESSES.grade(REFERENCE, tests).allTests())
                 .hasSameSizeAs(tests)
                 .filteredOn(test -> test.status() != GradeReport.Status.PASSED)
                 .extracting(test -> test.name() + ": "
@@ -87,11 +71,5 @@ class EveryStepTest {
 
     private static List<TestCase> testsOf(LabStep step) {
         return RunFixture.CATALOGUE.select(List.of(step.name()));
-    }
-
-    private static GradeReport grade(ImplementationChoice choice, List<TestCase> tests) {
-        GradingRequest request = GradingRequest.of(HOME, Purpose.PRACTICE, choice, Selection.of(tests));
-        return new PiecewiseGrading(request.runWith(Optional.empty(), 1), GradingProgress.NONE)
-                .grade(tests, new Processes(WORKERS, CROSS_CHECK));
     }
 }

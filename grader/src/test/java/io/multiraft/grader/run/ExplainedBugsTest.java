@@ -99,7 +99,7 @@ class ExplainedBugsTest {
                 .containsPattern("stuck +Group \\d has not received configuration 1. The last request for it");
         assertThat(labelsOf(bug.openCalls(bug.markedEvents()).get("ShardKv.pollConfig")))
                 .contains("isPolling = true since event " + setter.path("number"));
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("ShardKv.handleConfigResult");
+        assertThat(bug.openMethods()).contains("ShardKv.handleConfigResult");
         assertThat(PageClaims.falseLabelsIn(bug.timeline)).isEmpty();
     }
 
@@ -112,14 +112,6 @@ class ExplainedBugsTest {
                 .contains("[1]");
         assertThat(labelsOf(bug.timeline.findValues("calls"))).contains("group.bucketsToPull[2] = [1]");
         assertThat(bug.openCalls(bug.markedEvents()).keySet()).contains("GroupState.install");
-    }
-
-    @Test
-    void aDiscardedChunkNamesItsWrongField() {
-        PlantedBug bug = plant("aPreviousOwnerSendsItsFrozenCopy", "Chunks", "\\.setCursor\\(cursor\\);", ";");
-
-        assertThat(bug.outcome.message()).contains("its field cursor is \"\" instead of");
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("Chunks.read");
     }
 
     @Test

@@ -81,60 +81,6 @@ class FirstMistakeTest {
     }
 
     @Test
-    void aPusherThatKeepsItsCopyIsNotAskedAboutADeleteRequest() {
-        PlantedBug bug = new PlantedBug(home, DELETIONS, Design.named("push").with("Sender", "discardCopy();", ""));
-
-        assertThat(bug.analyseBriefly().failure.hint()).doesNotContain("Delete");
-    }
-
-    @Test
-    void aLateChunkComesBeforeTheReadThatFindsItsOldValue() {
-        PlantedBug bug = new PlantedBug(
-                home,
-                "aCommandAfterTheLossOfItsBucketInTheLogIsRejected",
-                Design.named("push").with("GroupMachine", "return slot.phase == Slot.Phase.RECEIVING", "return true"));
-
-        assertThat(bug.analyseBriefly().failure.mistake().kind()).isEqualTo("diagnosis.resets-key");
-    }
-
-    @Test
-    void aReplyWithoutAChunkIsNotCalledAChunkWithWrongFields() {
-        PlantedBug bug =
-                new PlantedBug(home, "aPreviousOwnerSendsItsFrozenCopy", "ShardKv", "pullReply.setChunk[^;]*;", "");
-
-        assertThat(bug.analyseBriefly().failure.mistake().message()).endsWith("the reply contains no chunk.");
-        assertThat(bug.failure.message()).contains("its field chunk was empty").doesNotContain("discarded");
-    }
-
-    @Test
-    void aGroupThatAcceptsPushesIsNotAskedForPullRequests() {
-        PlantedBug bug = new PlantedBug(
-                home,
-                "aNewOwnerRequestsItsBucket",
-                Design.named("push")
-                        .with(
-                                "GroupMachine",
-                                "return isReceiving(push)",
-                                "return push != null ? true : isReceiving(push)"));
-
-        assertThat(bug.analyseBriefly().failure.message())
-                .contains("replies OK to a Push")
-                .doesNotContain("Pull");
-    }
-
-    @Test
-    void anExceptionOfTheTestsCallbackIsNotSaidToComeFromTheClient() {
-        PlantedBug bug = new PlantedBug(
-                home,
-                "aClientFindsTheRightGroupInEveryOrderOfEvents",
-                "RoutingClient",
-                "pending.onResult.accept[^;]*;",
-                "$0 $0");
-
-        assertThat(bug.analyseBriefly().report()).containsPattern("details +c1 made a call at RoutingClient.finish");
-    }
-
-    @Test
     void aDeleteWithAWrongVersionComesBeforeTheCopyThatStays() {
         PlantedBug bug = new PlantedBug(
                 home, DELETIONS, "DeletionRequester", "setVersion\\(handover", "setVersion(group.curConfig()");

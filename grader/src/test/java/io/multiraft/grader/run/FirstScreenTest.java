@@ -35,7 +35,7 @@ class FirstScreenTest {
 
     private PlantedBug open(String test, String type, String correct, String wrong) throws Exception {
         PlantedBug bug = new PlantedBug(home, test, type, correct, wrong).analyse(ReportBudget.PRIMARY);
-        browser.open(home.resolve(bug.failure.picture()).toUri());
+        browser.open(bug.page());
         assertThat(browser.evaluate("document.querySelector('.code-body').clientHeight")
                         .asInt())
                 .isGreaterThan(600);

@@ -46,8 +46,13 @@ class FollowedRunTest {
     }
 
     private void open(PlantedBug bug, ReportBudget budget) throws Exception {
-        browser.open(home.resolve(bug.analyse(budget).failure.picture()).toUri());
+        browser.open(bug.analyse(budget).page());
         browser.press("o"); // without the code, the labels have more room
+    }
+
+    /** Opens the page of a bug in the reference; see {@link PlantedBug}. */
+    private void open(String test, String type, String correct, String wrong) throws Exception {
+        open(new PlantedBug(home, test, type, correct, wrong), ReportBudget.PRIMARY);
     }
 
     /** The whole label of each row that {@code selector} finds. */
@@ -157,14 +162,7 @@ class FollowedRunTest {
 
     @Test
     void aShortenedRowShowsTheEndOfAValueThatWasAppendedTwice() throws Exception {
-        open(
-                new PlantedBug(
-                        home,
-                        "commandsTakeEffectOnceUnderRandomFaults",
-                        "Sessions",
-                        "sequence > session",
-                        "sequence >= session"),
-                ReportBudget.PRIMARY);
+        open("commandsTakeEffectOnceUnderRandomFaults", "Sessions", "sequence > session", "sequence >= session");
         browser.press("o"); // with the code, the labels are shortened
 
         assertThat(rows(".key"))
@@ -175,14 +173,7 @@ class FollowedRunTest {
 
     @Test
     void bothExecutionsAreMarkedAndNoRefusedPutLooksLikeOne() throws Exception {
-        open(
-                new PlantedBug(
-                        home,
-                        "noWriteIsLostWhileBucketsMoveUnderRandomFaults",
-                        "Chunks",
-                        "chunk.addSessions\\(next\\);",
-                        ""),
-                ReportBudget.PRIMARY);
+        open("noWriteIsLostWhileBucketsMoveUnderRandomFaults", "Chunks", "chunk.addSessions\\(next\\);", "");
         browser.press("o"); // with the code, the labels are shortened
         Matcher twice =
                 Pattern.compile("(?s)\"(\\w+)\".*?index (\\d+).*?index (\\d+)").matcher(browser.text("#heading > dl"));
@@ -207,9 +198,7 @@ class FollowedRunTest {
 
     @Test
     void aDeleteThatDoesNothingIsMarkedAndNoWriteToAnotherKeyIs() throws Exception {
-        open(
-                new PlantedBug(home, "commandsTakeEffectOnceUnderRandomFaults", "Store", "state.delete\\(key\\);", ""),
-                ReportBudget.PRIMARY);
+        open("commandsTakeEffectOnceUnderRandomFaults", "Store", "state.delete\\(key\\);", "");
         String key = browser.text("#follow optgroup option").substring("key ".length());
 
         assertThat(rows(".key"))
@@ -235,13 +224,11 @@ class FollowedRunTest {
 
     @Test
     void transactionsThatContradictEachOtherHaveADiagramAndAreListedTogether() throws Exception {
-        PlantedBug readsUnlocked = new PlantedBug(
-                home,
+        open(
                 "overlappingTransactionsAreSerializable",
                 "TransactionParticipant",
                 "keys = keysOf\\(request\\);(\\s+keys.forEach)",
                 "keys = List.copyOf(buffer.writes().keySet());$1");
-        open(readsUnlocked, ReportBudget.PRIMARY);
 
         assertThat(rows(".key")).anyMatch(row -> row.contains("✗"));
         assertThat(browser.texts(".commands table > tr")).hasSize(2).allMatch(row -> row.startsWith("✗"));

@@ -97,8 +97,7 @@ class IsolatedWorkersTest {
     @ParameterizedTest
     @CsvSource({KILLED_BY_SIGKILL + ",true", ENDED_BY_ITSELF + ",false"})
     void onlyAKilledRepeatingProcessGetsASecondAttempt(String exitCode, boolean passes) throws IOException {
-        CompiledLayers reference =
-                new LayerCompiler(REPOSITORY).compile(ImplementationChoice.all("reference"), List.of(Layer.RAFT));
+        CompiledLayers reference = RunFixture.reference(List.of(Layer.RAFT));
         RunRequest honest = request(VISIBLE_TEST, reference);
         RunOutcome passed = new TestRunner(new Implementations(reference)).execute(honest);
         List<IncarnationRecord> incarnation = IsolationTest.incarnationsIn(new Implementations(reference), honest)

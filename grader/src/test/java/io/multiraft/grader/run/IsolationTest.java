@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Rebalancer;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.isolation.RecordedSubmission;
 import io.multiraft.grader.isolation.RepeatedIncarnation;
@@ -25,8 +26,6 @@ import io.multiraft.storage.WriteBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -72,13 +71,8 @@ class IsolationTest {
 
     private static Replayed replay(ByteString record, RunRequest request) {
         DataInputStream blocks = new DataInputStream(record.newInput());
-        ReplayedSubmission submission = new ReplayedSubmission(() -> {
-            try {
-                return blocks.available() == 0 ? new byte[0] : blocks.readNBytes(blocks.readInt());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        ReplayedSubmission submission = new ReplayedSubmission(() -> FileAccess.unchecked(
+                () -> blocks.available() == 0 ? new byte[0] : blocks.readNBytes(blocks.readInt())));
         return new Replayed(new TestRunner(submission.implementations()).execute(request), submission);
     }
 

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.testing.PatchFixture;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +26,33 @@ class OtherDesignsTest {
 
     @TempDir
     Path home;
+
+    @ParameterizedTest
+    @CsvSource({"push", "outbox"})
+    void aDesignUsesNeitherTheSkeletonNorItsFormatsNorOptionalFieldsOfStatus(String name) {
+        String skeleton = SourceTree.ofStudent(PatchFixture.home(), Layer.SHARD).files().stream()
+                .map(file -> file.getFileName().toString().replace(".java", ""))
+                .collect(Collectors.joining("|", "\\b(", ")\\b"));
+
+        assertThat(Design.named(name).sources().values())
+                .isNotEmpty()
+                .allSatisfy(source -> assertThat(source)
+                        .doesNotContainPattern(skeleton)
+                        .doesNotContain(
+                                "shard.group", "shard.record", "setFrom", "setFrozenCopy", "setPendingDeletions"));
+    }
+
+    /** Students must not get a design, and the site contains a copy of each file to which a page links. */
+    @Test
+    void noPageLinksToADesign() {
+        Stream<Path> pages = Stream.of("", "docs", "docs/zh", "docs/adr", "docs/dev", "lab4-shardkv")
+                .flatMap(folder -> FileAccess.list(PatchFixture.home().resolve(folder)).stream())
+                .filter(file -> file.toString().endsWith(".md"));
+
+        assertThat(pages)
+                .isNotEmpty()
+                .noneMatch(page -> FileAccess.read(page).matches("(?s).*\\]\\([^)]*test/designs.*"));
+    }
 
     @Tag("ci")
     @ParameterizedTest

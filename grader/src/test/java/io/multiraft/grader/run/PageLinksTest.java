@@ -86,7 +86,7 @@ class PageLinksTest {
         PlantedBug bug = new PlantedBug(
                         home, "aPreviousOwnerSendsItsFrozenCopy", "Chunks", "\\.setCursor\\(cursor\\);", ";")
                 .analyse(ReportBudget.PRIMARY);
-        browser.open(home.resolve(bug.failure.picture()).toUri());
+        browser.open(bug.page());
         List<String> quotations = Rule.findAll(bug.failure.brokenRules()).stream()
                 .map(Rule::quotation)
                 .toList();

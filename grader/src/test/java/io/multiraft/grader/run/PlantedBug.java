@@ -22,10 +22,12 @@ import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.testing.PatchFixture;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,21 +50,18 @@ final class PlantedBug {
 
     /** Replaces the first match of the pattern {@code correct} in the class {@code type}, and runs a test until it fails. */
     PlantedBug(Path home, String testName, String type, String correct, String wrong) {
-        this(
-                home,
-                RunFixture.test(testName),
-                () -> write(home, RunFixture.test(testName).lab(), type, correct, wrong));
+        this(home, testName, lab -> write(home, lab, type, correct, wrong));
     }
 
     /** Runs a test with a design that has a bug. */
     PlantedBug(Path home, String testName, Design design) {
-        this(home, RunFixture.test(testName), () -> design.writeTo(home));
+        this(home, testName, lab -> design.writeTo(home));
     }
 
-    private PlantedBug(Path home, TestCase test, Runnable writeCode) {
+    private PlantedBug(Path home, String testName, Consumer<String> writeLab) {
         this.home = home;
-        this.test = test;
-        writeCode.run();
+        this.test = RunFixture.test(testName);
+        writeLab.accept(test.lab());
         Layer layer = Layer.firstOf(test.lab());
 
         ImplementationChoice reference = ImplementationChoice.all("reference");
@@ -70,8 +69,7 @@ final class PlantedBug {
         runner = new TestRunner(new Implementations(classes));
         reporter = RunFixture.reporter(home, RunFixture.workers(runner::execute));
         planned = new PlannedTest(test, reference.with(layer, "mine"), classes, Optional.empty());
-        outcome = (RunOutcome.FailedInRun) runner.execute(
-                new RunRequest.Runs(test.method(), classes, RunSeeds.from(1).of(test.method(), 0, test.runs())));
+        outcome = (RunOutcome.FailedInRun) runner.execute(RunFixture.runsOf(test, classes, 1));
     }
 
     /** Writes the finished {@code lab}, with that replacement, into the student's repository {@code home}. */
@@ -109,6 +107,16 @@ final class PlantedBug {
             return isolated.execute(new RunRequest.AnalyzedRun(
                     test.method(), classes, outcome.run().input()));
         }
+    }
+
+    /** The listed events and the message, in one line. */
+    String story() {
+        return String.join(" ", failure.shownStory()) + " " + outcome.message();
+    }
+
+    /** The address of the page. */
+    URI page() {
+        return home.resolve(failure.picture()).toUri();
     }
 
     List<JsonNode> markedEvents() {

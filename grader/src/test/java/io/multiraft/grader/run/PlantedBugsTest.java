@@ -3,12 +3,14 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.course.Hints;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A table of bugs, each with the test that finds it, and with what the report and the page must then show. */
 class PlantedBugsTest {
     private static final String CHUNKS = "aBucketIsTransferredCompletelyInSeveralChunks";
+    private static final String DO_COMMAND = "theKeyOfACommandDecidesItsBucketAndSession";
+    private static final String JOIN_AND_MOVE = "eachValidJoinAndMoveHasTheRightEffect";
     private static final String DEADLINE = "aRoutingClientKeepsQueryingUntilTheDeadline";
 
     @TempDir
@@ -129,14 +133,178 @@ class PlantedBugsTest {
                 new Row("a wrong read right after an arrival is shown at the arrival")
                         .inDesign("outbox", "Outbox", "put(key.substring(1)", "put(key")
                         .fails("bucketsMoveCompletelyInEveryOrderOfEvents", "shard-spec.wrong-read")
-                        .unfolds("Ledger.advance"));
+                        .unfolds("Ledger.advance"),
+                new Row("a discarded chunk names its wrong field")
+                        .inReference("Chunks", "\\.setCursor\\(cursor\\);", ";")
+                        .fails("aPreviousOwnerSendsItsFrozenCopy")
+                        .hasMessage("its field cursor is \"\" instead of")
+                        .opensAt("Chunks.read"));
+    }
+
+    @TestFactory
+    @Tag("ci")
+    Stream<DynamicTest> theReportAndThePagePointOnlyToWhatTheRunShows() {
+        String leavesAndMoves = "exactlyTheInvalidLeavesAndMovesAreRefused";
+        String dropsUnusedGroups = "var groups = new TreeMap<>(config.groups()); groups.keySet().retainAll(buckets);"
+                + "return newVersion(config, buckets, groups);";
+        return check(
+                ReportBudget.PRIMARY,
+                new Row("a request with several possible faults is quoted, and keeps the rule of the finding")
+                        .inReference("DeletionRequester", "setVersion\\(handover", "setVersion(group.curConfig()")
+                        .fails("aNewOwnerAsksForEachDeletionUntilItGetsOk")
+                        .says("mistake g1-\\d sends a Delete request for bucket \\d+ and version \\d+ to g\\d-\\d\\.")
+                        .quotes("4D.8 (cost): ")
+                        .omits("instead of a server of group"),
+                new Row("a wrong Move is not told as a wrong Leave or a wrong order")
+                        .inReference(
+                                "ConfigRules",
+                                "return newVersion\\(config, buckets, config.groups\\(\\)\\);",
+                                dropsUnusedGroups)
+                        .fails(JOIN_AND_MOVE)
+                        .quotes("Move(")
+                        .omits("should this command remove", "real time"),
+                new Row("the page of a check folds no method of another task")
+                        .inReference("ConfigApplication", "ExecutionResult.recorded\\(", "ExecutionResult.notRecorded(")
+                        .fails(JOIN_AND_MOVE)
+                        .opensAt("ConfigApplication.execute")
+                        .opensAt("ConfigApplication.executeChange"),
+                new Row("the hint for an exception names no method of the run")
+                        .inReference("CommandValidator", "([bB]ucket\\S*) >= ", "$1 > ")
+                        .fails(leavesAndMoves)
+                        .and(bug -> assertThat(Hints.forFinding(bug.outcome.cause(), "3B", leavesAndMoves)
+                                        .methodOfRule(leavesAndMoves))
+                                .isEmpty()),
+                new Row("a broken safety rule is not called wasted work")
+                        .inReference("Client", "(?s)(void finish\\(.*?)context.cancelTimer\\(ATTEMPT_TIMER\\);", "$1")
+                        .fails("aClientRetriesAfterEachTimeout")
+                        .quotes("again, although it has reported its result", "2B.14 (safety)")
+                        .omits("wasted work"),
+                new Row("a failed check names only its own task and the summary of its rule")
+                        .inReference("ShardApplication", "return group.bucketOf.*", "return 0;")
+                        .fails("theRangeOfABucketHasExactlyItsKeys")
+                        .quotes("task This test checks task 4 of 8", "rule 4A.7 (safety): ")
+                        .quotes("lab4-shardkv.md#4a-task-4-of-8")
+                        .omits("written earlier", "task 3"));
+    }
+
+    @TestFactory
+    @Tag("ci")
+    Stream<DynamicTest> aBriefReportAccusesNothingThatHasNotHappened() {
+        return check(
+                PlantedBug::analyseBriefly,
+                new Row("a pusher that keeps its copy is not asked about a Delete request")
+                        .inDesign("push", "Sender", "discardCopy();", "")
+                        .fails("pendingDeletionsSurviveCrashesOfLeadersAndGroups")
+                        .and(bug -> assertThat(bug.failure.hint()).doesNotContain("Delete")),
+                new Row("a late chunk comes before the read that finds its old value")
+                        .inDesign("push", "GroupMachine", "return slot.phase == Slot.Phase.RECEIVING", "return true")
+                        .fails("aCommandAfterTheLossOfItsBucketInTheLogIsRejected")
+                        .and(bug -> assertThat(bug.failure.mistake().kind()).isEqualTo("diagnosis.resets-key")),
+                new Row("a reply without a chunk is not called a chunk with wrong fields")
+                        .inReference("ShardKv", "pullReply.setChunk[^;]*;", "")
+                        .fails("aPreviousOwnerSendsItsFrozenCopy")
+                        .and(bug ->
+                                assertThat(bug.failure.mistake().message()).endsWith("the reply contains no chunk."))
+                        .and(bug -> assertThat(bug.failure.message())
+                                .contains("its field chunk was empty")
+                                .doesNotContain("discarded")),
+                new Row("a group that accepts pushes is not asked for Pull requests")
+                        .inDesign(
+                                "push",
+                                "GroupMachine",
+                                "return isReceiving(push)",
+                                "return push != null ? true : isReceiving(push)")
+                        .fails("aNewOwnerRequestsItsBucket")
+                        .and(bug -> assertThat(bug.failure.message())
+                                .contains("replies OK to a Push")
+                                .doesNotContain("Pull")),
+                new Row("an exception of the test's callback is not said to come from the client")
+                        .inReference("RoutingClient", "pending.onResult.accept[^;]*;", "$0 $0")
+                        .fails("aClientFindsTheRightGroupInEveryOrderOfEvents")
+                        .says("details c1 made a call at RoutingClient.finish"));
+    }
+
+    @TestFactory
+    @Tag("ci")
+    Stream<DynamicTest> theListedEventsAndTheMessageSayOnlyWhatIsKnown() {
+        String endsSnapshot = "(?s)current.ifPresent\\(sender -> follower.endSnapshot.*?getLastIncludedIndex\\(\\)\\);";
+        String endsAnySnapshot = "follower.snapshotSender().ifPresent(sender -> {"
+                + " follower.endSnapshot(); follower.recordMatch(sender.lastIncludedIndex()); });";
+        String isNewer =
+                "\\|\\| existing.get\\(\\).getSequence\\(\\) < decode\\(session.value\\(\\)\\).getSequence\\(\\)";
+        return check(
+                ReportBudget.sharedBy(100),
+                new Row("the index of a nested proposal is not taken for a no-op")
+                        .inReference(
+                                "RaftNode",
+                                "return accepted;",
+                                "return new Proposal.Accepted(log.lastIndex(), currentTerm);")
+                        .fails("aLeaderHandlesAcknowledgementsInAnyOrder")
+                        .and(bug -> assertThat(bug.story())
+                                .startsWith("1. The group has 1 server.")
+                                .contains("must become entry 1@1", "returns 2@1", "from within apply")),
+                new Row("an incomplete snapshot has the index with which it was installed")
+                        .inReference("SnapshotReceiver", "return request.getDone\\(\\);", "return true;")
+                        .fails("duplicatedMissingAndForeignChunksDoNotCorruptASnapshot")
+                        .and(bug -> assertThat(bug.story())
+                                .containsPattern("The state that n1 installed .* up to index [1-9]")
+                                .doesNotContain("index 0")),
+                new Row("a late done names both snapshots")
+                        .inReference("RaftNode", endsSnapshot, endsAnySnapshot)
+                        .fails("aReplyConfirmsOnlyItsOwnSnapshot")
+                        .and(bug -> assertThat(bug.story())
+                                .contains("snapshot up to index 36, which is lost")
+                                .contains("a late done for the one up to index 18")),
+                new Row("the events say in which scope a command is")
+                        .inReference("Sessions", isNewer, "")
+                        .fails("sessionsAreCopiedAndDroppedInAnyOrder")
+                        .and(bug -> assertThat(bug.story())
+                                .contains("copy the sessions of scope")
+                                .containsPattern("of client \\S+ in scope \\d")));
+    }
+
+    @TestFactory
+    @Tag("ci")
+    Stream<DynamicTest> theMessageNamesTheNodeAndTheValue() {
+        String repliesWithOutcome =
+                "(service.submit\\(forwarded, outcome -> reply.send\\()KvServer.toReply\\(outcome\\)";
+        String hidesMissingKey = "$1KvServer.toReply(outcome).getErrorValue() == 1"
+                + " ? KvReply.getDefaultInstance() : KvServer.toReply(outcome)";
+        return check(
+                UnaryOperator.identity(),
+                new Row("a second result quotes the client's own reason")
+                        .inReference("Client", "context.cancelTimer\\(DEADLINE_TIMER\\);", "")
+                        .fails("aClientReportsTheResultOfEachCommandOnce")
+                        .hasMessage("c1", "a second result of command", "GaveUp with the reason \""),
+                new Row("a write gets the reply of the store")
+                        .inReference("ShardKv", repliesWithOutcome, hidesMissingKey)
+                        .fails(DO_COMMAND)
+                        .hasMessage("replies OK", "the store has returned NO_SUCH_KEY"),
+                refusesValidCommand("BAD_COMMAND"),
+                refusesValidCommand("TOO_LARGE"),
+                refusesValidCommand("SUPERSEDED"),
+                refusesValidCommand("NOT_LEADER"),
+                refusesValidCommand("TIMEOUT"));
+    }
+
+    private static Row refusesValidCommand(String error) {
+        String refusal =
+                "if (request.getCommand().getOperation() == Operation.APPEND && group.curConfig().version() > 0)"
+                        + " { reply.send(KvReply.newBuilder().setErrorValue(io.multiraft.kv.rpc.ErrorCode." + error
+                        + "_VALUE).build()); return; }";
+        return new Row("a valid command must not be refused with " + error)
+                .inReference("ShardKv", "void doCommand\\([^{]*\\{", "$0" + refusal)
+                .fails(DO_COMMAND)
+                .hasMessage("g1-1", "replies " + error, "valid");
     }
 
     private Stream<DynamicTest> check(ReportBudget budget, Row... rows) {
+        return check(bug -> bug.analyse(budget), rows);
+    }
+
+    private Stream<DynamicTest> check(UnaryOperator<PlantedBug> analysis, Row... rows) {
         return DynamicTest.stream(Stream.of(rows), row -> row.name, row -> {
-            PlantedBug bug = row.plant
-                    .apply(Files.createTempDirectory(folder, "student"))
-                    .analyse(budget);
+            PlantedBug bug = analysis.apply(row.plant.apply(Files.createTempDirectory(folder, "student")));
             row.checks.forEach(check -> check.accept(bug));
         });
     }
@@ -176,7 +344,15 @@ class PlantedBugsTest {
             return and(bug -> assertThat(bug.reportInOneLine()).containsPattern(pattern));
         }
 
-        Row omits(String words) {
+        Row quotes(String... words) {
+            return and(bug -> assertThat(bug.reportInOneLine()).contains(words));
+        }
+
+        Row hasMessage(String... parts) {
+            return and(bug -> assertThat(bug.outcome.message()).contains(parts));
+        }
+
+        Row omits(String... words) {
             return and(bug -> assertThat(bug.reportInOneLine()).doesNotContain(words));
         }
 

@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,21 +108,15 @@ class RecordedRunsTest {
 
     @Test
     @Tag("release")
-    void recordingChangesNoTraceHash() {
-        assertSameHashes(Stream.of("1D", "2C", "3B", "4B")
-                .map(RecordedRunsTest::firstCampaign)
-                .toList());
-        assertThat(listing().methods()).map(Listing.Method::name).contains("ShardKv.pollConfig");
-    }
-
-    @Test
-    @Tag("release")
     void inEachStepRecordingChangesNoTraceHash() {
         Map<String, TestCase> oneOfEachKind = new TreeMap<>();
         LabStep.ALL.forEach(step -> RunFixture.CATALOGUE
                 .select(List.of(step.name()))
                 .forEach(test -> oneOfEachKind.putIfAbsent(step.name() + test.kind(), test)));
         assertSameHashes(List.copyOf(oneOfEachKind.values()));
+
+        assertSameHashes(List.of(firstCampaign("4B")));
+        assertThat(listing().methods()).map(Listing.Method::name).contains("ShardKv.pollConfig");
     }
 
     @Test

@@ -4,6 +4,8 @@ package io.multiraft.grader.run;
 import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -29,7 +31,7 @@ public final class RunFixture {
 
     private RunFixture() {}
 
-    static TestCase test(String name) {
+    public static TestCase test(String name) {
         return CATALOGUE.select(List.of(name)).get(0);
     }
 
@@ -37,8 +39,30 @@ public final class RunFixture {
         return new RunRequest.Runs(test, classes, List.of(1L));
     }
 
+    /** The runs of {@code test} that {@code grade --seed} chooses. */
+    static RunRequest.Runs runsOf(TestCase test, CompiledLayers classes, long seed) {
+        return new RunRequest.Runs(test.method(), classes, RunSeeds.from(seed).of(test.method(), 0, test.runs()));
+    }
+
+    /** The layers of {@code lab} from {@code implementation}, and those of the earlier labs from the reference. */
+    static ImplementationChoice onlyLab(String lab, String implementation) {
+        List<Layer> earlier = LabDescription.named(lab).layers().stream()
+                .filter(layer -> !layer.belongsTo(lab))
+                .toList();
+        return ImplementationChoice.all(implementation).withReferenceFor(earlier);
+    }
+
+    /** The reference, except for the layers that {@code step} changes, which come from a student's {@code repository}. */
+    static ImplementationChoice onlyStep(LabStep step, Path repository) {
+        ImplementationChoice choice = ImplementationChoice.all("reference");
+        for (Layer layer : Layer.values()) {
+            choice = step.changes(layer.lab()) ? choice.with(layer, repository.toString()) : choice;
+        }
+        return choice;
+    }
+
     /** These layers of the reference. */
-    static CompiledLayers reference(List<Layer> layers) {
+    public static CompiledLayers reference(List<Layer> layers) {
         return new LayerCompiler(PatchFixture.home()).compile(ImplementationChoice.all("reference"), layers);
     }
 
@@ -60,13 +84,6 @@ public final class RunFixture {
         GradingRequest request =
                 GradingRequest.of(home, Purpose.PRACTICE, ImplementationChoice.all("mine"), Selection.of(List.of()));
         return new FailureReporter(request, Map.of(), new FaultyLayerFinder(null, workers, RunSeeds.from(1)), workers);
-    }
-
-    /** Runs a test with seed 1, and writes its {@code trace} and its timeline. */
-    static RunOutcome trace(String test, Implementations code, Path trace) {
-        RunRequest request = new RunRequest.TracedRun(
-                test(test).method(), new CompiledLayers(Map.of()), new RunInput.Seed(1), trace.toString(), 0);
-        return new TestRunner(code).execute(request);
     }
 
     /** The lab of {@code own} from the student's repository {@code home}, and the other layers from the reference. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.text.Text;
@@ -30,9 +31,7 @@ class SlipsOfOwnDesignTest {
     }
 
     private List<String> events() {
-        return outcome.lastRun().orElseThrow().transcript().stream()
-                .map(Text::toString)
-                .toList();
+        return Lists.transform(outcome.lastRun().orElseThrow().transcript(), Text::toString);
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.report.GradeReport;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -17,22 +16,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** In labs 2 and 3, the page opens where a wrong state was stored, unless the code that reads it is at fault. */
 @Tag("release")
 class StoredStateMistakeTest {
-    private static final Map<String, String> TESTS = Map.of(
-            "2A",
-            "aStoreExecutesEachOperation",
-            "2C",
-            "aServerHasTheRightStateAfterEveryOrderOfRestartsAndSnapshots",
-            "restart",
-            "theStateSurvivesAnyRestart",
-            "count",
-            "theFirstCommandFixesTheNumberOfBuckets",
-            "3B",
-            "eachCommandHasTheRightEffectAndReplyInEveryOrder",
-            "3C",
-            "allVersionsAreRightAfterEveryOrderOfCommandsRestartsAndSnapshots");
+    private static final Map<String, String> TESTS = Map.ofEntries(
+            Map.entry("2A", "aStoreExecutesEachOperation"),
+            Map.entry("2C", "aServerHasTheRightStateAfterEveryOrderOfRestartsAndSnapshots"),
+            Map.entry("restart", "theStateSurvivesAnyRestart"),
+            Map.entry("count", "theFirstCommandFixesTheNumberOfBuckets"),
+            Map.entry("3B", "eachCommandHasTheRightEffectAndReplyInEveryOrder"),
+            Map.entry("3C", "allVersionsAreRightAfterEveryOrderOfCommandsRestartsAndSnapshots"));
 
     @TempDir
     private Path home;
+
+    private PlantedBug plant(String test, String type, String correct, String wrong) {
+        return new PlantedBug(home, TESTS.get(test), type, correct, wrong).analyse(ReportBudget.PRIMARY);
+    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -47,12 +44,10 @@ class StoredStateMistakeTest {
             """)
     void theWriteComesBeforeTheRead(
             String test, String type, String correct, String wrong, String method, String kind) {
-        PlantedBug bug = new PlantedBug(home, TESTS.get(test), type, correct, wrong).analyse(ReportBudget.PRIMARY);
+        PlantedBug bug = plant(test, type, correct, wrong);
         GradeReport.Failure full = bug.failure;
 
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet())
-                .as(full.message())
-                .contains(method);
+        assertThat(bug.openMethods()).as(full.message()).contains(method);
         assertThat(full.firstMistake().map(mistake -> mistake.facts().key())).isEqualTo(Optional.ofNullable(kind));
         assertThat(bug.analyseBriefly().failure.mistake()).isEqualTo(full.mistake());
     }
@@ -68,31 +63,24 @@ class StoredStateMistakeTest {
                 }
                 return new Snapshot(state.appliedIndex(), copy.view());
                 """;
-        PlantedBug bug = new PlantedBug(home, TESTS.get("2C"), "Replica", "return new Snapshot[^;]*;", withoutSessions)
-                .analyse(ReportBudget.PRIMARY);
+        PlantedBug bug = plant("2C", "Replica", "return new Snapshot[^;]*;", withoutSessions);
 
         assertThat(bug.failure.mistake().kind()).isEqualTo("kv-spec.incomplete-snapshot");
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("Replica.snapshot");
+        assertThat(bug.openMethods()).contains("Replica.snapshot");
     }
 
     @Test
     void aRestoredIndexIsReportedAsWhatTheServerReturns() {
-        PlantedBug bug =
-                new PlantedBug(home, TESTS.get("restart"), "AppliedState", "ofLong.appliedIndex.", "ofLong(0)");
+        PlantedBug bug = plant("restart", "AppliedState", "ofLong.appliedIndex.", "ofLong(0)");
 
-        assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
+        assertThat(bug.reportInOneLine())
                 .contains("Its method appliedIndex returns 0.", "At the applied index 0 of n", ", the key \"");
     }
 
     @Test
     void thePageAndTheReportShowTheWrongCall() {
-        PlantedBug bug = new PlantedBug(
-                        home,
-                        TESTS.get("3C"),
-                        "ConfigHistory",
-                        "state.put.LATEST[^;]*;",
-                        "$0 state.delete(versionKey(config.version() - 1));")
-                .analyse(ReportBudget.PRIMARY);
+        PlantedBug bug = plant(
+                "3C", "ConfigHistory", "state.put.LATEST[^;]*;", "$0 state.delete(versionKey(config.version() - 1));");
 
         assertThat(bug.mainLine()).containsPattern("state.(put|delete)");
         assertThat(bug.report())
@@ -106,7 +94,7 @@ class StoredStateMistakeTest {
             3C | ConfigHistory | return find.version, state. | return find(0, state)
             """)
     void aCorrectWriteIsNotBlamedForAWrongRead(String test, String type, String correct, String wrong) {
-        PlantedBug bug = new PlantedBug(home, TESTS.get(test), type, correct, wrong).analyse(ReportBudget.PRIMARY);
+        PlantedBug bug = plant(test, type, correct, wrong);
 
         assertThat(bug.failure.mistake()).isNull();
         assertThat(bug.timeline.path("story").hasNonNull("mistake")).isFalse();

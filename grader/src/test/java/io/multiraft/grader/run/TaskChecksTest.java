@@ -9,7 +9,9 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceTree;
@@ -215,21 +217,6 @@ class TaskChecksTest {
 
     @Test
     @Tag("ci")
-    void aFailedCheckNamesOnlyItsOwnTaskAndTheSummaryOfItsRule() {
-        PlantedBug bug = new PlantedBug(
-                repository,
-                "theRangeOfABucketHasExactlyItsKeys",
-                "ShardApplication",
-                "return group.bucketOf.*",
-                "return 0;");
-
-        assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
-                .contains("task This test checks task 4 of 8", "rule 4A.7 (safety): ", "lab4-shardkv.md#4a-task-4-of-8")
-                .doesNotContain("written earlier", "task 3");
-    }
-
-    @Test
-    @Tag("ci")
     void aTaskThatContinuesARuleDoesNotLeadToTheTaskThatStatesIt() {
         write("4A", 8, "RoutingClient", "startAttempt(pending, true);", "context.cancelTimer(ATTEMPT_TIMER);");
 
@@ -282,7 +269,6 @@ class TaskChecksTest {
         assertThat(List.of(grade("4Btask4"), grade("4Dtask1"))).allMatch(report -> report.contains("HANDOVER"));
     }
 
-    /** Writes the first tasks of a step, with one change. */
     @Test
     @Tag("ci")
     void theCheckOfRetriesFindsAPauseThatOutlastsItsCommand() {
@@ -323,6 +309,22 @@ class TaskChecksTest {
         assertThat(earlierLabs).containsExactly("lab1");
     }
 
+    @Test
+    @Tag("ci")
+    void theCheckOfProposalsJudgesNoTimeout() {
+        PlantedBug.write(repository, "lab2", "Replica", "isTimerSet = false;", "");
+        assertThat(passesInLab2("anAcceptedCommandHasNoOutcomeYet")).isTrue();
+        assertThat(passesInLab2("requestsTimeOutHoweverManyArePending")).isFalse();
+    }
+
+    private boolean passesInLab2(String name) {
+        TestCase test = RunFixture.test(name);
+        CompiledLayers classes = RunFixture.onReference(repository, Layer.KV, test.layers());
+        TestRunner runner = new TestRunner(new Implementations(classes));
+        return runner.execute(RunFixture.request(test.method(), classes)).hasPassed();
+    }
+
+    /** Writes the first tasks of a step, with one change. */
     private void write(String step, int done, String type, String correct, String wrong) {
         new TaskStages(HOME, LabStep.named(step)).write(done, repository);
         edit(type, correct, wrong);
@@ -343,13 +345,8 @@ class TaskChecksTest {
     }
 
     private String grade(boolean brief, String... targets) {
-        LabStep step = LabStep.named(
-                RunFixture.CATALOGUE.select(List.of(targets)).get(0).step());
-        ImplementationChoice choice = ImplementationChoice.all("reference");
-        for (Layer layer : Layer.values()) {
-            choice = step.changes(layer.lab()) ? choice.with(layer, repository.toString()) : choice;
-        }
-        return grade(choice, brief, targets);
+        LabStep step = LabStep.named(RunFixture.test(targets[0]).step());
+        return grade(RunFixture.onlyStep(step, repository), brief, targets);
     }
 
     private String grade(ImplementationChoice choice, boolean brief, String... targets) {

@@ -4,23 +4,18 @@ package io.multiraft.grader.run;
 import static io.multiraft.grader.testing.SampleFiles.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
-import io.multiraft.grader.load.ImplementationChoice;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.mutants.TaskStages;
 import io.multiraft.grader.report.GradeReport;
-import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TextReport;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,14 +33,9 @@ class TasksTest {
     private static final int MAX_LINES = 50;
 
     private static final boolean PRINTS = "print".equals(System.getProperty("tasks"));
-    private static final WorkerPool WORKERS = new WorkerPool(1, WorkerPool.FAST_START_OPTIONS);
-    private static final CrossProcessCheck CROSS_CHECK = new CrossProcessCheck();
 
-    @AfterAll
-    static void endProcesses() {
-        WORKERS.close();
-        CROSS_CHECK.close();
-    }
+    @AutoClose
+    private static final SharedProcesses PROCESSES = new SharedProcesses(WorkerPool.FAST_START_OPTIONS);
 
     static Stream<Named<LabStep>> steps() {
         return LabStep.REQUIRED.stream()
@@ -127,14 +117,6 @@ class TasksTest {
     }
 
     private static GradeReport grade(LabStep step, List<TestCase> tests, Path repository) {
-        ImplementationChoice choice = ImplementationChoice.all("reference");
-        for (Layer layer : LabDescription.named(step.lab()).layers()) {
-            if (step.changes(layer.lab())) {
-                choice = choice.with(layer, repository.toString());
-            }
-        }
-        GradingRequest request = GradingRequest.of(HOME, Purpose.PRACTICE, choice, Selection.of(tests));
-        return new PiecewiseGrading(request.runWith(Optional.empty(), 1), GradingProgress.NONE)
-                .grade(tests, new Processes(WORKERS, CROSS_CHECK));
+        return PROCESSES.grade(RunFixture.onlyStep(step, repository), tests);
     }
 }

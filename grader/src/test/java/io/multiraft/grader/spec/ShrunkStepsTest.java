@@ -17,11 +17,9 @@ import io.multiraft.grader.lab4.spec.ShardModelTest;
 import io.multiraft.grader.lab4.spec.ShardStage;
 import io.multiraft.grader.lab4.spec.ShardStageInputs;
 import io.multiraft.grader.lab4.spec.ShardTestProfile;
-import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.run.RunFixture;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.kv.rpc.KvCommand;
@@ -36,8 +34,10 @@ import org.junit.jupiter.api.Test;
 /** Shrinking makes inputs that no generator draws. They must accuse only wrong code. */
 @Tag("ci")
 class ShrunkStepsTest {
-    private static final Implementations REFERENCE = new Implementations(
-            new LayerCompiler(LabHome.path()).compile(ImplementationChoice.all("reference"), List.of(Layer.values())));
+    private static final Implementations REFERENCE = new Implementations(RunFixture.reference(List.of(Layer.values())));
+
+    private static final List<ShardStage> STAGES = List.of(
+            ShardStage.POLLING, ShardStage.OWNERSHIP, ShardStage.VERSIONS, ShardStage.INSTALLING, ShardStage.DELETING);
 
     @Test
     void theReferencePassesShrunkInputs() {
@@ -51,18 +51,7 @@ class ShrunkStepsTest {
             for (ShardTestProfile profile : ShardTestProfile.values()) {
                 expectPass(ShardModelTest.random(profile, REFERENCE, seed), seed);
             }
-            expectPass(
-                    ShardStageInputs.simplestOf(
-                            new Pick((int) seed)
-                                    .from(List.of(
-                                            ShardStage.POLLING,
-                                            ShardStage.OWNERSHIP,
-                                            ShardStage.VERSIONS,
-                                            ShardStage.INSTALLING,
-                                            ShardStage.DELETING)),
-                            REFERENCE,
-                            seed),
-                    seed);
+            expectPass(ShardStageInputs.simplestOf(new Pick((int) seed).from(STAGES), REFERENCE, seed), seed);
             expectPass(ClientModelTest.random(REFERENCE.kvClient(), seed), seed);
             expectPass(ShardModelTest.randomForClient(REFERENCE.shardClient(), seed), seed);
         }

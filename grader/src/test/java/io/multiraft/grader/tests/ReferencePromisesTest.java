@@ -9,10 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.RaftHarness;
-import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.run.RunFixture;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.ScriptedPeer;
@@ -38,7 +37,6 @@ import io.multiraft.service.ServiceOptions;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,9 +45,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the reference does although no rule demands it, so that no graded test checks it. */
 class ReferencePromisesTest {
-    private static final Implementations REFERENCE =
-            new Implementations(new LayerCompiler(Path.of(System.getProperty("lab.home")))
-                    .compile(ImplementationChoice.all("reference"), List.of(Layer.values())));
+    private static final Implementations REFERENCE = new Implementations(RunFixture.reference(List.of(Layer.values())));
     private static final List<Address> ALONE = List.of(RaftHarness.address(1));
     private static final KvClientOptions OPTIONS =
             new KvClientOptions(Duration.ofMillis(600), Duration.ofMillis(500), Duration.ofSeconds(10));

@@ -2,9 +2,9 @@
 package io.multiraft.grader.watch;
 
 import static io.multiraft.grader.run.RunFixture.result;
+import static io.multiraft.grader.testing.SampleFiles.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
@@ -28,14 +28,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class WatchScreenTest {
-    private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final List<TestCase> TESTS = new TestCatalogue().select(List.of("1A"));
 
-    private final WatchScreen screen = screen(Optional.empty());
+    private static final TestCase VOTE_TEST = RunFixture.test("aServerVotesForAtMostOneCandidateInATerm");
 
-    private static WatchScreen screen(Optional<TestCase> failedBefore) {
+    private final WatchScreen screen = screen(HOME, TESTS, StepStart.WITHOUT_GAPS);
+
+    /** The screen of the step to which {@code tests} belong. */
+    private static WatchScreen screen(Path home, List<TestCase> tests, StepStart start) {
         return new WatchScreen(
-                HOME, new TestCatalogue(), LabStep.named("1A"), TESTS, failedBefore, StepStart.WITHOUT_GAPS);
+                home, RunFixture.CATALOGUE, LabStep.named(tests.getFirst().step()), tests, Optional.empty(), start);
+    }
+
+    private static String textOf(WatchScreen screen) {
+        return String.join("\n", screen.lines(100));
+    }
+
+    private static GradeReport.Test unwritten(TestCase test) {
+        return result(
+                test, Status.NOT_STARTED, GradeReport.Failure.ofMessage(Text.verbatim(test.step() + ": write it")));
     }
 
     private static GradeReport.Test passed(TestCase test) {
@@ -57,21 +68,16 @@ class WatchScreenTest {
         return new Finding(Property.VOTE_ONCE, facts);
     }
 
-    private static TestCase voteTest() {
-        return Iterables.find(TESTS, test -> test.name().equals("aServerVotesForAtMostOneCandidateInATerm"));
-    }
-
-    private String text() {
-        return String.join("\n", screen.lines(100));
-    }
-
     @Test
     void theFirstFailureStaysOnTheScreen() {
         screen.failed(TESTS.get(0), votedTwice("n1 voted twice"));
-        assertThat(text()).contains("FAILED", TESTS.get(0).title(), "n1 voted twice", "page      is being written");
+        assertThat(textOf(screen))
+                .contains("FAILED", TESTS.get(0).title(), "n1 voted twice", "page      is being written");
         screen.finished(failed(TESTS.get(1), "another failure"));
         screen.finished(failed(TESTS.get(0), "n1 voted twice"));
-        assertThat(text()).contains("n1 voted twice", ".lab/failures/page.html").doesNotContain("another failure");
+        assertThat(textOf(screen))
+                .contains("n1 voted twice", ".lab/failures/page.html")
+                .doesNotContain("another failure");
         assertThat(screen.failedTest()).contains(TESTS.get(0));
     }
 
@@ -92,9 +98,8 @@ class WatchScreenTest {
     }
 
     private List<String> linesAfterFailureIn(Path folder) {
-        WatchScreen inFolder = new WatchScreen(
-                folder, new TestCatalogue(), LabStep.named("1A"), TESTS, Optional.empty(), StepStart.WITHOUT_GAPS);
-        inFolder.finished(failed(voteTest(), "n1 voted twice"));
+        WatchScreen inFolder = screen(folder, TESTS, StepStart.WITHOUT_GAPS);
+        inFolder.finished(failed(VOTE_TEST, "n1 voted twice"));
         return inFolder.lines(100);
     }
 
@@ -115,32 +120,36 @@ class WatchScreenTest {
                     .run(StepStart.WITHOUT_GAPS);
         }
 
-        assertThat(String.join("\n", watched.lines(100)))
-                .contains("FAILED", "step 1A, task 2")
-                .doesNotContain("next step");
+        assertThat(textOf(watched)).contains("FAILED", "step 1A, task 2").doesNotContain("next step");
     }
 
     @Test
     void hintsAppearOneByOne() {
-        screen.finished(failed(voteTest(), "n1 voted twice"));
-        assertThat(text()).contains("?").doesNotContain("Rule 1A.9");
+        screen.finished(failed(VOTE_TEST, "n1 voted twice"));
+        assertThat(textOf(screen)).contains("?").doesNotContain("Rule 1A.9");
         screen.showNextHint();
-        assertThat(text()).contains("Rule 1A.9").doesNotContain("RaftNode.requestVote");
+        assertThat(textOf(screen)).contains("Rule 1A.9").doesNotContain("RaftNode.requestVote");
         screen.showNextHint();
-        assertThat(text()).containsIgnoringWhitespaces("look at RaftNode.requestVote");
+        assertThat(textOf(screen)).containsIgnoringWhitespaces("look at RaftNode.requestVote");
     }
 
     @Test
     void theNextStepIsOfferedOnlyWhenAllTestsHavePassed() {
         TESTS.subList(1, TESTS.size()).forEach(test -> screen.finished(passed(test)));
-        assertThat(text()).doesNotContain("next step");
+        assertThat(textOf(screen)).doesNotContain("next step");
         screen.finished(passed(TESTS.get(0)));
-        assertThat(text()).contains("ALL TESTS PASSED", "n next step");
+        assertThat(textOf(screen)).contains("ALL TESTS PASSED", "n next step");
     }
 
     @Test
     void aTestThatFailedBeforeIsReportedAsFixedWhenItPasses() {
-        WatchScreen next = screen(Optional.of(TESTS.get(2)));
+        WatchScreen next = new WatchScreen(
+                HOME,
+                RunFixture.CATALOGUE,
+                LabStep.named("1A"),
+                TESTS,
+                Optional.of(TESTS.get(2)),
+                StepStart.WITHOUT_GAPS);
         assertThat(next.lines(100)).noneMatch(line -> line.contains("FIXED"));
         assertThat(next.failedTest()).contains(TESTS.get(2));
         next.finished(passed(TESTS.get(2)));
@@ -155,7 +164,7 @@ class WatchScreenTest {
         GradeReport.Failure task = GradeReport.Failure.of(
                 Text.of("run.to-do", "1A", "1A: restart the election timer with a new random timeout"));
         screen.finished(result(TESTS.get(0), Status.NOT_STARTED, task));
-        assertThat(text())
+        assertThat(textOf(screen))
                 .contains(
                         "TO DO     1A: restart the election timer",
                         "lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java:")
@@ -164,43 +173,29 @@ class WatchScreenTest {
 
     @Test
     void aStepThatIsNotBegunNeverAppearsAsFailed() {
-        LabStep step = LabStep.named("1A");
-        WatchScreen skeleton =
-                new WatchScreen(HOME, new TestCatalogue(), step, TESTS, Optional.empty(), StepStart.of(HOME, step));
+        WatchScreen skeleton = screen(HOME, TESTS, StepStart.of(HOME, LabStep.named("1A")));
         skeleton.finished(failed(TESTS.get(0), "a stub did nothing"));
-        assertThat(String.join("\n", skeleton.lines(100))).doesNotContain("FAILED", "No failure");
-        skeleton.finished(
-                result(TESTS.get(1), Status.NOT_STARTED, GradeReport.Failure.ofMessage(Text.verbatim("1A: write it"))));
+        assertThat(textOf(skeleton)).doesNotContain("FAILED", "No failure");
+        skeleton.finished(unwritten(TESTS.get(1)));
         skeleton.ended();
-        assertThat(String.join("\n", skeleton.lines(100)))
-                .contains("NOT STARTED", "write it")
-                .doesNotContain("FAILED");
+        assertThat(textOf(skeleton)).contains("NOT STARTED", "write it").doesNotContain("FAILED");
         skeleton.finished(passed(TESTS.get(2)));
-        assertThat(String.join("\n", skeleton.lines(100))).contains("FAILED", "a stub did nothing");
+        assertThat(textOf(skeleton)).contains("FAILED", "a stub did nothing");
     }
 
     @Test
     void whileAStepHasGapsOnlyTheCheckOfTheCurrentTaskIsShownAsFailed() {
         List<TestCase> checks = LabTask.of("4B").stream()
-                .map(task -> RunFixture.CATALOGUE.select(List.of(task.check())).get(0))
+                .map(task -> RunFixture.test(task.check()))
                 .toList();
-        WatchScreen halfDone = new WatchScreen(
-                HOME,
-                RunFixture.CATALOGUE,
-                LabStep.named("4B"),
-                checks,
-                Optional.empty(),
-                new StepStart(true, true, List.of()));
+        WatchScreen halfDone = screen(HOME, checks, new StepStart(true, true, List.of()));
         halfDone.finished(passed(checks.get(0)));
         halfDone.finished(failed(checks.get(2), "a later stub did nothing"));
-        halfDone.finished(result(
-                checks.get(1), Status.NOT_STARTED, GradeReport.Failure.ofMessage(Text.verbatim("4B: write it"))));
-        assertThat(String.join("\n", halfDone.lines(100)))
-                .contains("task 2 of 6", "write it")
-                .doesNotContain("FAILED");
+        halfDone.finished(unwritten(checks.get(1)));
+        assertThat(textOf(halfDone)).contains("task 2 of 6", "write it").doesNotContain("FAILED");
 
         halfDone.finished(failed(checks.get(1), "the chunk is wrong"));
-        assertThat(String.join("\n", halfDone.lines(100))).contains("task 2 of 6", "FAILED", "the chunk is wrong");
+        assertThat(textOf(halfDone)).contains("task 2 of 6", "FAILED", "the chunk is wrong");
     }
 
     @Test
@@ -208,13 +203,11 @@ class WatchScreenTest {
         List<TestCase> checks = RunFixture.CATALOGUE.select(
                 LabTask.of("4B").stream().map(LabTask::check).toList());
         StepStart start = new StepStart(true, true, LabTask.of("4B").get(0).tests());
-        WatchScreen begun =
-                new WatchScreen(HOME, RunFixture.CATALOGUE, LabStep.named("4B"), checks, Optional.empty(), start);
+        WatchScreen begun = screen(HOME, checks, start);
         begun.finished(failed(checks.get(0), "a version was skipped"));
-        begun.finished(result(
-                checks.get(1), Status.NOT_STARTED, GradeReport.Failure.ofMessage(Text.verbatim("4B: write it"))));
+        begun.finished(unwritten(checks.get(1)));
 
-        assertThat(String.join("\n", begun.lines(100)))
+        assertThat(textOf(begun))
                 .contains("task 1 of 6", "FAILED", "a version was skipped")
                 .doesNotContain("NOT STARTED");
     }
@@ -222,13 +215,13 @@ class WatchScreenTest {
     @Test
     void theNotesAfterManyCompilerErrorsAreShown() {
         screen.stopped("A.java:1: error\n".repeat(50) + "note: code is compiled with no further libraries\n50 errors");
-        assertThat(text()).contains("note: code is compiled with no further libraries", "... 50 errors");
+        assertThat(textOf(screen)).contains("note: code is compiled with no further libraries", "... 50 errors");
     }
 
     @Test
     void noLineIsLongerThanTheTerminalIsWide() {
         screen.stopped("RaftNode.java:1: error: " + "x".repeat(200));
-        assertThat(text()).contains("RaftNode.java:1: error");
+        assertThat(textOf(screen)).contains("RaftNode.java:1: error");
         assertThat(screen.lines(60)).allMatch(line -> line.length() <= 60);
     }
 }

@@ -8,8 +8,7 @@ import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab2.spec.KvDimensions;
 import io.multiraft.grader.lab2.spec.ServiceTestProfile;
 import io.multiraft.grader.lab3.campaign.ConfigDimensions;
-import io.multiraft.grader.run.TestCase;
-import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.run.RunFixture;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.tests.GradingSession;
 import java.util.List;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A default grading of labs 2 and 3 contains each pair of values of their dimensions, in each random test. */
 class ServiceDimensionsTest {
-    private static final List<TestCase> TESTS = new TestCatalogue().all();
 
     static Stream<Arguments> randomTests() {
         return Stream.of(
@@ -53,11 +51,7 @@ class ServiceDimensionsTest {
     }
 
     private static LongStream seedsOf(String test, long baseSeed) {
-        TestCase found = TESTS.stream()
-                .filter(each -> each.name().equals(test))
-                .findFirst()
-                .orElseThrow();
-        return LongStream.range(0, found.runs()).map(run -> GradingSession.seedOf(baseSeed, test, run));
+        return LongStream.range(0, RunFixture.test(test).runs()).map(run -> GradingSession.seedOf(baseSeed, test, run));
     }
 
     @ParameterizedTest(name = "{0}")
