@@ -3,14 +3,12 @@ package io.multiraft.grader.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.ConditionalExpressionTree;
 import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.VariableTree;
-import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabStep;
@@ -19,7 +17,6 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Catalogue;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,9 +27,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,16 +67,11 @@ class CatalogueTest {
         private String file;
 
         Scanner(List<Path> files) throws IOException {
-            JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-            try (StandardJavaFileManager manager = javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-                JavacTask task = (JavacTask) javac.getTask(
-                        null, manager, null, List.of("-proc:none"), null, manager.getJavaFileObjectsFromPaths(files));
-                for (CompilationUnitTree unit : task.parse()) {
-                    file = unit.getSourceFile().toUri().getPath();
-                    declaredTypes.clear();
-                    scan(unit, NOT_FOR_STUDENTS.matcher(file).matches());
-                }
-            }
+            GraderSources.parse(files, unit -> {
+                file = unit.getSourceFile().toUri().getPath();
+                declaredTypes.clear();
+                scan(unit, NOT_FOR_STUDENTS.matcher(file).matches());
+            });
         }
 
         private String at(Object what) {

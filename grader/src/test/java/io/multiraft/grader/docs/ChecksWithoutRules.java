@@ -15,11 +15,9 @@ import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.ReturnTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
-import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
 import io.multiraft.grader.text.Catalogue;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,9 +31,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.lang.model.element.Modifier;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 
 /**
  * Finds the checks in source files whose message may name no rule. It follows the message backwards from each place that
@@ -88,12 +83,7 @@ final class ChecksWithoutRules {
     /** Describes each such check as {@code File.method [keys of its messages]}; {@code isSkipped} gets its first word. */
     static SortedSet<String> in(List<Path> files, Predicate<String> isSkipped) throws IOException {
         ChecksWithoutRules search = new ChecksWithoutRules(isSkipped);
-        JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-        try (StandardJavaFileManager manager = javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-            JavacTask task = (JavacTask) javac.getTask(
-                    null, manager, null, List.of("-proc:none"), null, manager.getJavaFileObjectsFromPaths(files));
-            task.parse().forEach(search::index);
-        }
+        GraderSources.parse(files, search::index);
         FAILURES.forEach(type -> search.calls.get(type).forEach(search::check));
         return search.found;
     }

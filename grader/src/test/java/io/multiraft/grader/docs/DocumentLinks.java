@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -29,14 +28,11 @@ public final class DocumentLinks {
             Path file = parts[0].isEmpty() ? document : document.resolveSibling(parts[0]);
             assertThat(file).as("%s in %s", target, document).exists();
             if (parts.length == 2) {
-                assertThat(anchors(file)).as("%s in %s", target, document).contains(parts[1]);
+                assertThat(Section.allOf(Files.readString(file)))
+                        .map(Section::anchor)
+                        .as("%s in %s", target, document)
+                        .contains(parts[1]);
             }
         }
-    }
-
-    private static List<String> anchors(Path file) throws IOException {
-        return Section.allOf(Files.readString(file)).stream()
-                .map(Section::anchor)
-                .toList();
     }
 }

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.docs;
 
+import static io.multiraft.grader.docs.GraderSources.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.shard.Key2BucketID;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +29,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * instead.
  */
 class DocumentsTest {
-    private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final Pattern INCLUDE =
             Pattern.compile("<!-- include (\\S+) (\\S+) -->\n```java\n(.*?)```\n", Pattern.DOTALL);
 
@@ -39,21 +42,20 @@ class DocumentsTest {
 
     static List<Path> documents() throws IOException {
         List<Path> documents = new ArrayList<>();
-        try (Stream<Path> top = Files.list(HOME)) {
-            for (Path folder : top.filter(each -> !each.getFileName().toString().startsWith("."))
-                    .sorted()
-                    .toList()) {
-                try (Stream<Path> files = Files.find(
-                        folder, 4, (file, about) -> file.toString().endsWith(".md") && about.isRegularFile())) {
-                    files.filter(file -> !GENERATED
-                                    .matcher(HOME.relativize(file).toString())
-                                    .find())
-                            .sorted()
-                            .forEach(documents::add);
+        for (Path top : FileAccess.list(HOME)) {
+            if (!top.getFileName().toString().startsWith(".")) {
+                try (Stream<Path> files =
+                        Files.find(top, 4, (file, about) -> about.isRegularFile() && isDocument(file))) {
+                    files.sorted().forEach(documents::add);
                 }
             }
         }
         return documents;
+    }
+
+    private static boolean isDocument(Path file) {
+        return file.toString().endsWith(".md")
+                && !GENERATED.matcher(HOME.relativize(file).toString()).find();
     }
 
     @ParameterizedTest
@@ -61,13 +63,8 @@ class DocumentsTest {
     void codeBlocksMatchTheirSourceFiles(Path document) throws IOException {
         String text = Files.readString(document);
         String expected = INCLUDE.matcher(text).replaceAll(included -> Matcher.quoteReplacement(withSnippet(included)));
-        if ("update".equals(System.getProperty("handouts"))) {
-            Files.writeString(document, expected);
-        }
-        assertThat(Files.readString(document))
-                .as("to update %s, run this test with -Dhandouts=update", document)
-                .isEqualTo(expected);
-        assertThat(count("<!-- include", text))
+        GraderSources.assertIsUpToDate(document, expected);
+        assertThat(Pattern.compile("<!-- include").matcher(text).results().count())
                 .as("every include comment must precede a Java code block")
                 .isEqualTo(INCLUDE.matcher(text).results().count());
     }
@@ -81,25 +78,17 @@ class DocumentsTest {
         assertThat(Pattern.compile("\\S+").matcher(visible).results().count()).isLessThanOrEqualTo(900);
     }
 
-    private static long count(String what, String text) {
-        return Pattern.compile(Pattern.quote(what)).matcher(text).results().count();
-    }
-
     private static String withSnippet(MatchResult included) {
         String file = included.group(1);
         String name = included.group(2);
-        try {
-            String source = Files.readString(HOME.resolve(file));
-            Matcher snippet = Pattern.compile(
-                            "^ *// snippet " + Pattern.quote(name) + "\n(.*?)^ *// end$",
-                            Pattern.DOTALL | Pattern.MULTILINE)
-                    .matcher(source);
-            assertThat(snippet.find()).as("snippet %s in %s", name, file).isTrue();
-            return "<!-- include " + file + " " + name + " -->\n```java\n"
-                    + snippet.group(1).stripTrailing().stripIndent() + "\n```\n";
-        } catch (IOException e) {
-            throw new IllegalStateException("there is no " + file, e);
-        }
+        String source = GraderSources.read(file);
+        Matcher snippet = Pattern.compile(
+                        "^ *// snippet " + Pattern.quote(name) + "\n(.*?)^ *// end$",
+                        Pattern.DOTALL | Pattern.MULTILINE)
+                .matcher(source);
+        assertThat(snippet.find()).as("snippet %s in %s", name, file).isTrue();
+        return "<!-- include " + file + " " + name + " -->\n```java\n"
+                + snippet.group(1).stripTrailing().stripIndent() + "\n```\n";
     }
 
     @ParameterizedTest
@@ -120,5 +109,27 @@ class DocumentsTest {
                         .isTrue();
             }
         }
+    }
+
+    /** A new cluster gives the buckets 0 to 4 of ten to group 1. */
+    @Test
+    void inTheLastDemonstrationOfLab4OneKeyMovesAndAnotherStays() {
+        String handout = GraderSources.read("docs/lab4-shardkv.md");
+        assertThat(handout).contains("./lab config leave 1 ");
+        assertThat(Pattern.compile("\\./lab kv put (\\w+) ").matcher(handout).results())
+                .map(put -> Key2BucketID.of(ByteString.copyFromUtf8(put.group(1)), 10))
+                .containsExactly(0, 7);
+    }
+
+    /** These files have names, grades, code or the seed, and the guide puts them into the instructor's clone. */
+    @Test
+    void gitIgnoresEachFileOfAClassThatTheGuideNames() {
+        Pattern fileOfClass =
+                Pattern.compile("(?:--(?:to|csv|html|xlsx|gradebook|roster|seed-file)|class grade \\w+) (\\w[\\w.]*)");
+        String guide = GraderSources.read("docs/instructors.md") + GraderSources.read("docs/special-cases.md");
+        List<String> ignored = GraderSources.read(".gitignore").lines().toList();
+        assertThat(fileOfClass.matcher(guide).results().map(found -> "/" + found.group(1)))
+                .contains("/feedback.zip", "/submissions.zip", "/seed")
+                .allMatch(file -> ignored.contains(file) || ignored.contains(file.replaceFirst("\\w+$", "*")));
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.grader.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.MoreCollectors;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.course.Rule;
@@ -12,8 +13,6 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -54,7 +53,7 @@ class HandoutsTest {
     /** Reports and hints link to the step, and name the rule. Only a rule for groups that push may be folded. */
     @ParameterizedTest
     @MethodSource("steps")
-    void theLinkToAStepLeadsToEachOfItsRulesWithoutUnfolding(LabStep step, Language language) throws IOException {
+    void theLinkToAStepLeadsToEachOfItsRulesWithoutUnfolding(LabStep step, Language language) {
         String visible = FOLDED.matcher(textOf(step, language)).replaceAll("");
         assertThat(all(LABEL, visible))
                 .as("each rule of %s needs a label in its section, outside folded text", step.name())
@@ -63,7 +62,7 @@ class HandoutsTest {
 
     @ParameterizedTest
     @MethodSource("steps")
-    void eachLabelShowsTheKindOfItsRuleAndNoBulletMixesKinds(LabStep step, Language language) throws IOException {
+    void eachLabelShowsTheKindOfItsRuleAndNoBulletMixesKinds(LabStep step, Language language) {
         String text = textOf(step, language);
         String comma = language == Language.CHINESE ? "，" : ", ";
         Rule.findAll(step.rules())
@@ -79,7 +78,7 @@ class HandoutsTest {
 
     @ParameterizedTest
     @MethodSource("steps")
-    void aLimitStandsInTheSectionOfItsFirstRule(LabStep step, Language language) throws IOException {
+    void aLimitStandsInTheSectionOfItsFirstRule(LabStep step, Language language) {
         for (Section section : Section.allOf(textOf(step, language))) {
             assertThat(all(LIMIT_LABEL, section.text())).as(section.anchor()).isSubsetOf(all(LABEL, section.text()));
         }
@@ -87,7 +86,7 @@ class HandoutsTest {
 
     @ParameterizedTest
     @MethodSource("steps")
-    void aStepOpensWithItsPictureAndEndsWithQuestions(LabStep step, Language language) throws IOException {
+    void aStepOpensWithItsPictureAndEndsWithQuestions(LabStep step, Language language) {
         String text = textOf(step, language);
         assertThat(all(QUESTION, text.substring(text.lastIndexOf("</sub>")))).hasSizeBetween(2, 3);
         if (!step.optional()) {
@@ -99,7 +98,7 @@ class HandoutsTest {
     /** A learner with a design of their own has none of the skeleton's classes. The warm-up is part of both starts. */
     @ParameterizedTest
     @EnumSource(Language.class)
-    void outsideItsRecipesAHandoutNamesNoClassOfTheSkeleton(Language language) throws IOException {
+    void outsideItsRecipesAHandoutNamesNoClassOfTheSkeleton(Language language) {
         Set<String> classes = Skeleton.allFiles(GraderSources.HOME).keySet().stream()
                 .map(path -> path.replaceAll(".*/|\\.java", ""))
                 .filter(name -> !name.equals("PreVote")) // also an RPC
@@ -107,8 +106,7 @@ class HandoutsTest {
         for (LabStep step : LabStep.ALL) {
             if (!step.isWarmUp()) {
                 String page = Text.page(step.page()).in(language);
-                String text = RECIPE.matcher(Files.readString(GraderSources.HOME.resolve(page)))
-                        .replaceAll("");
+                String text = RECIPE.matcher(GraderSources.read(page)).replaceAll("");
                 assertThat(all(CODE, text).stream().flatMap(Pattern.compile("\\W+")::splitAsStream))
                         .as(page)
                         .filteredOn(classes::contains)
@@ -118,7 +116,7 @@ class HandoutsTest {
     }
 
     @Test
-    void theChecksOfARecipeAreTestsOfItsStep() throws IOException {
+    void theChecksOfARecipeAreTestsOfItsStep() {
         TestCatalogue catalogue = new TestCatalogue();
         for (LabStep step : LabStep.ALL) {
             List<String> targets = all(GRADED, textOf(step, Language.ENGLISH));
@@ -141,17 +139,15 @@ class HandoutsTest {
     /** Reports name a task by its number and its title. */
     @ParameterizedTest
     @MethodSource("requiredSteps")
-    void aStepHasTheTasksThatTheGraderKnows(LabStep step, Language language) throws IOException {
+    void aStepHasTheTasksThatTheGraderKnows(LabStep step, Language language) {
         List<String> expected = new ArrayList<>();
         for (LabTask task : LabTask.of(step.name())) {
             expected.add("### " + step.name() + (language == Language.CHINESE ? "，" : ", ")
                     + task.heading().in(language));
             expected.add(task.command());
-            assertThat(Section.allOf(textOf(step, language)))
-                    .filteredOn(section -> task.handout().endsWith("#" + section.anchor()))
-                    .map(section -> all(LABEL, section.text()))
+            assertThat(all(LABEL, textOf(task, language)))
                     .as("the rules of %s", task.name())
-                    .containsExactly(task.rules());
+                    .isEqualTo(task.rules());
         }
         assertThat(all(TASK_OR_CHECK, textOf(step, language))).isNotEmpty().isEqualTo(expected);
     }
@@ -159,7 +155,7 @@ class HandoutsTest {
     /** A task may state a part of a later rule, and then cites that rule. */
     @ParameterizedTest
     @MethodSource("requiredSteps")
-    void aCheckTestsNoRuleThatOnlyALaterTaskStates(LabStep step, Language language) throws IOException {
+    void aCheckTestsNoRuleThatOnlyALaterTaskStates(LabStep step, Language language) {
         TestCatalogue catalogue = new TestCatalogue();
         StringBuilder read = new StringBuilder();
         for (LabTask task : LabTask.of(step.name())) {
@@ -176,7 +172,7 @@ class HandoutsTest {
 
     @ParameterizedTest
     @MethodSource("requiredSteps")
-    void aTaskThatAddsACommandToAGroupsLogSaysWhoHandlesIt(LabStep step, Language language) throws IOException {
+    void aTaskThatAddsACommandToAGroupsLogSaysWhoHandlesIt(LabStep step, Language language) {
         for (LabTask task : LabTask.of(step.name())) {
             String text = textOf(task, language);
             if (GROUP_COMMAND.matcher(text).find()) {
@@ -185,16 +181,16 @@ class HandoutsTest {
         }
     }
 
-    private static String textOf(LabTask task, Language language) throws IOException {
+    private static String textOf(LabTask task, Language language) {
         return Section.allOf(textOf(task.step(), language)).stream()
                 .filter(section -> task.handout().endsWith("#" + section.anchor()))
-                .map(Section::text)
-                .collect(Collectors.joining());
+                .collect(MoreCollectors.onlyElement())
+                .text();
     }
 
     @ParameterizedTest
     @MethodSource("requiredSteps")
-    void aStepHasItsInvariantsAndAPredictionBeforeItsFirstRule(LabStep step, Language language) throws IOException {
+    void aStepHasItsInvariantsAndAPredictionBeforeItsFirstRule(LabStep step, Language language) {
         String text = textOf(step, language);
         assertThat(text.substring(0, text.indexOf("<sub>")))
                 .containsSubsequence(
@@ -204,9 +200,9 @@ class HandoutsTest {
     }
 
     /** The section to which the grader links, with its subsections. */
-    private static String textOf(LabStep step, Language language) throws IOException {
+    private static String textOf(LabStep step, Language language) {
         String[] link = Text.page(step.handout()).in(language).split("#", 2);
-        String text = Section.allOf(Files.readString(GraderSources.HOME.resolve(link[0]))).stream()
+        String text = Section.allOf(GraderSources.read(link[0])).stream()
                 .dropWhile(section -> !section.anchor().equals(link[1]))
                 .takeWhile(section ->
                         section.anchor().equals(link[1]) || section.text().startsWith("###"))

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.docs;
 
+import static io.multiraft.grader.docs.GraderSources.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.course.LabStep;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -14,14 +14,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks the run configurations of IntelliJ IDEA and VS Code for the commands that students need most. These files are
  * generated from the list of steps. With {@code -Dhandouts=update}, the test writes them.
  */
 class IdeFilesTest {
-    private static final Path HOME = Path.of(System.getProperty("lab.home"));
 
     /** A command that an IDE offers. */
     private record IdeCommand(String name, String arguments) {}
@@ -100,32 +99,22 @@ class IdeFilesTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void eachFileIsUpToDate(Map.Entry<String, String> expected) throws IOException {
-        Path file = HOME.resolve(expected.getKey());
-        if ("update".equals(System.getProperty("handouts"))) {
-            Files.createDirectories(file.getParent());
-            Files.writeString(file, expected.getValue());
-        }
-        assertThat(file)
-                .as("to update it, run this test with -Dhandouts=update")
-                .hasContent(expected.getValue());
+    void eachFileIsUpToDate(Map.Entry<String, String> expected) {
+        GraderSources.assertIsUpToDate(HOME.resolve(expected.getKey()), expected.getValue());
     }
 
     @Test
-    void thereAreNoOtherRunConfigurations() throws IOException {
-        try (Stream<Path> found = Files.list(HOME.resolve(".run"))) {
-            assertThat(found.map(file -> ".run/" + file.getFileName()))
-                    .containsExactlyInAnyOrderElementsOf(files().map(Map.Entry::getKey)
-                            .filter(name -> name.startsWith(".run/"))
-                            .toList());
-        }
+    void thereAreNoOtherRunConfigurations() {
+        assertThat(FileAccess.list(HOME.resolve(".run")))
+                .map(file -> ".run/" + file.getFileName())
+                .isSubsetOf(files().map(Map.Entry::getKey).toList());
     }
 
     @Test
-    void theFilesOfVsCodeAreValidJson() throws IOException {
-        assertThat(new ObjectMapper().readTree(tasksJson()).get("tasks"))
+    void theFilesOfVsCodeAreValidJson() {
+        assertThat(Json.parse(tasksJson(), JsonNode.class).get("tasks"))
                 .hasSize(commands().size());
-        assertThat(new ObjectMapper().readTree(LAUNCH_JSON).get("configurations"))
+        assertThat(Json.parse(LAUNCH_JSON, JsonNode.class).get("configurations"))
                 .hasSize(1);
     }
 }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.docs;
 
 import static io.multiraft.grader.docs.GraderSources.HOME;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.skeleton.Skeleton;
 import java.io.IOException;
@@ -28,12 +27,6 @@ class PlainRaftNodeTest {
         String code = STEP_OF_LINE.matcher(file).replaceAll("");
         String page = Files.readString(PAGE);
         String expected = page.substring(0, page.indexOf(BEGINNING_OF_CODE)) + BEGINNING_OF_CODE + code + "```\n";
-        if ("update".equals(System.getProperty("handouts"))) {
-            Files.writeString(PAGE, expected);
-        }
-
-        assertThat(Files.readString(PAGE))
-                .as("to update %s, run .ci/regenerate", PAGE)
-                .isEqualTo(expected);
+        GraderSources.assertIsUpToDate(PAGE, expected);
     }
 }

@@ -5,13 +5,11 @@ import static io.multiraft.grader.docs.GraderSources.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import com.google.common.collect.Iterables;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.plan.CoursePlan;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -39,31 +37,25 @@ class StepSizesTest {
 
     @ParameterizedTest
     @MethodSource("io.multiraft.grader.docs.HandoutsTest#steps")
-    void aStepStatesItsSize(LabStep step, Language language) throws IOException {
+    void aStepStatesItsSize(LabStep step, Language language) {
         String[] link = Text.page(step.handout()).in(language).split("#", 2);
-        Path handout = HOME.resolve(link[0]);
-        String anchor = link[1];
+        String page = GraderSources.read(link[0]);
+        String section = Iterables.find(
+                        Section.allOf(page), each -> each.anchor().equals(link[1]))
+                .text();
         String size = paragraph(LINES.get(step), language);
-        if ("update".equals(System.getProperty("handouts"))) {
-            String section = textOf(handout, anchor);
-            String updated = SIZE.matcher(section).replaceAll("").replaceFirst("\n+", "\n\n" + size);
-            Files.writeString(handout, Files.readString(handout).replace(section, updated));
-        }
-        assertThat(textOf(handout, anchor))
-                .as("to update %s, run StepSizesTest with -Dhandouts=update", handout)
-                .contains(size);
+        String updated = SIZE.matcher(section).replaceAll("").replaceFirst("\n+", "\n\n" + size);
+        GraderSources.assertIsUpToDate(HOME.resolve(link[0]), page.replace(section, updated));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "README.zh-CN.md"})
-    void theReadmeStatesTheSizeOfAllRequiredSteps(String readme) throws IOException {
-        long lines = 0;
-        for (LabStep step : LabStep.ALL) {
-            if (!step.optional()) {
-                lines += LINES.get(step);
-            }
-        }
-        Matcher stated = TOTAL.matcher(Files.readString(HOME.resolve(readme)));
+    void theReadmeStatesTheSizeOfAllRequiredSteps(String readme) {
+        long lines = LabStep.ALL.stream()
+                .filter(step -> !step.optional())
+                .mapToLong(LINES::get)
+                .sum();
+        Matcher stated = TOTAL.matcher(GraderSources.read(readme));
         assertThat(stated.find()).as("%s states a number of lines", readme).isTrue();
         assertThat(Long.parseLong(stated.group(1).replace(",", ""))).isCloseTo(lines, withinPercentage(10));
     }
@@ -74,14 +66,5 @@ class StepSizesTest {
         }
         String amount = lines == 1 ? "1 line" : lines + " lines";
         return "**Size.** The reference solution adds " + amount + ", without comments, imports and blank lines.\n\n";
-    }
-
-    private static String textOf(Path handout, String anchor) throws IOException {
-        for (Section section : Section.allOf(Files.readString(handout))) {
-            if (section.anchor().equals(anchor)) {
-                return section.text();
-            }
-        }
-        throw new AssertionError(handout + " has no section " + anchor);
     }
 }

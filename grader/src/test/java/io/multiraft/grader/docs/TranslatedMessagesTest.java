@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
@@ -13,8 +14,7 @@ import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,9 +68,7 @@ class TranslatedMessagesTest {
         Map<String, String> patterns = new TreeMap<>();
         for (Path file : GraderSources.files("resources/io/multiraft/grader/" + regex + "\\.properties")) {
             Properties properties = new Properties();
-            try (Reader reader = Files.newBufferedReader(file)) {
-                properties.load(reader);
-            }
+            properties.load(new StringReader(FileAccess.read(file)));
             Maps.fromProperties(properties)
                     .forEach((head, pattern) -> patterns.put(head.replaceAll("[(\\[].*", ""), pattern));
         }
@@ -97,7 +95,7 @@ class TranslatedMessagesTest {
     void messagesCommentsAndPagesUseOneTermForEachIdea() throws IOException {
         Map<String, String> texts = patterns(".+_zh");
         for (String page : TranslationsTest.chinesePages()) {
-            texts.put(page, Files.readString(GraderSources.HOME.resolve(page)));
+            texts.put(page, GraderSources.read(page));
         }
         List<String> mistakes = new ArrayList<>();
         TERMS.forEach((avoided, term) -> texts.forEach((name, text) -> avoided.matcher(text)
@@ -117,7 +115,7 @@ class TranslatedMessagesTest {
     }
 
     @Test
-    void theToDoTextsAreGeneratedFromBothStarts(@TempDir Path empty) throws IOException {
+    void theToDoTextsAreGeneratedFromBothStarts(@TempDir Path empty) {
         for (String lab : Skeleton.labs(GraderSources.HOME)) {
             new SkeletonFolder(empty).write(Start.EMPTY.of(GraderSources.HOME, lab));
         }
@@ -128,10 +126,7 @@ class TranslatedMessagesTest {
                 .distinct()
                 .collect(
                         Collectors.joining("", "# Generated from the reference; see docs/dev/changing-labs.md.\n", ""));
-        if ("update".equals(System.getProperty("handouts"))) {
-            Files.writeString(file, generated);
-        }
-        assertThat(Files.readString(file)).as("run with -Dhandouts=update").isEqualTo(generated);
+        GraderSources.assertIsUpToDate(file, generated);
         assertThat(Catalogue.translations("todo", Language.CHINESE).values())
                 .as("TodoTexts finds an entry by its words, and puts them into a string literal")
                 .doesNotHaveDuplicates()

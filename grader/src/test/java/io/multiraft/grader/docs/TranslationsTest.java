@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
@@ -30,8 +29,8 @@ class TranslationsTest {
             Splitter.on(',').omitEmptyStrings().trimResults().splitToList(System.getProperty("translated", ""));
 
     /** The two READMEs, and the pages that {@code docs/README.md} lists before those for maintainers. */
-    static List<String> chinesePages() throws IOException {
-        String list = Files.readString(HOME.resolve("docs/README.md"));
+    static List<String> chinesePages() {
+        String list = GraderSources.read("docs/README.md");
         return Stream.concat(
                         Stream.of("README.zh-CN.md", "docs/zh/README.md"),
                         LISTED_PAGE
@@ -43,25 +42,23 @@ class TranslationsTest {
     }
 
     @Test
-    void exactlyThePagesForUsersAreTranslated() throws IOException {
-        try (Stream<Path> files = Files.list(HOME.resolve("docs/zh"))) {
-            assertThat(files.map(file -> "docs/zh/" + file.getFileName()).filter(name -> name.endsWith(".md")))
-                    .containsExactlyInAnyOrderElementsOf(chinesePages().stream()
-                            .filter(page -> page.startsWith("docs/"))
-                            .toList());
-        }
+    void exactlyThePagesForUsersAreTranslated() {
+        assertThat(FileAccess.list(HOME.resolve("docs/zh")))
+                .map(file -> "docs/zh/" + file.getFileName())
+                .filteredOn(name -> name.endsWith(".md"))
+                .containsExactlyInAnyOrderElementsOf(chinesePages().stream()
+                        .filter(page -> page.startsWith("docs/"))
+                        .toList());
     }
 
     @ParameterizedTest
     @MethodSource("chinesePages")
-    void aPageAgreesWithItsOriginal(String page) throws IOException {
-        if (isUpdate() || !CONFIRMED.isEmpty()) {
+    void aPageAgreesWithItsOriginal(String page) {
+        if (GraderSources.UPDATES || !CONFIRMED.isEmpty()) {
             String updated = sectionsOf(page).stream()
                     .map(section -> updated(page, section).chinese().text())
                     .collect(Collectors.joining());
-            Files.writeString(
-                    HOME.resolve(page),
-                    Files.readString(HOME.resolve(page)).replace(Files.readString(HOME.resolve(page)), updated));
+            FileAccess.write(HOME.resolve(page), updated);
         }
         List<TranslatedSection> sections = sectionsOf(page);
         names(page, sections, TranslatedSection::isMarkedAsOutdated)
@@ -91,25 +88,21 @@ class TranslationsTest {
 
     @ParameterizedTest
     @MethodSource("chinesePages")
-    void aPageSaysThatAModelHasTranslatedIt(String page) throws IOException {
+    void aPageSaysThatAModelHasTranslatedIt(String page) {
         assertThat(sectionsOf(page).get(0).chinese().text()).contains("> 本页由语言模型译自[英文原文](");
-    }
-
-    private static boolean isUpdate() {
-        return "update".equals(System.getProperty("handouts"));
     }
 
     private static TranslatedSection updated(String page, TranslatedSection section) {
         if (CONFIRMED.contains(page) || CONFIRMED.contains(name(page, section))) {
             return section.withCodeOfOriginal().confirmed();
         }
-        return isUpdate() ? section.withCodeOfOriginal().markedIfOutdated() : section;
+        return GraderSources.UPDATES ? section.withCodeOfOriginal().markedIfOutdated() : section;
     }
 
-    private static List<TranslatedSection> sectionsOf(String page) throws IOException {
+    private static List<TranslatedSection> sectionsOf(String page) {
         String original = page.replace("docs/zh/", "docs/").replace(".zh-CN", "");
-        List<Section> english = Section.allOf(Files.readString(HOME.resolve(original)));
-        List<Section> chinese = Section.allOf(Files.readString(HOME.resolve(page)));
+        List<Section> english = Section.allOf(GraderSources.read(original));
+        List<Section> chinese = Section.allOf(GraderSources.read(page));
         assertThat(chinese.stream().map(Section::position))
                 .as("%s needs the headings of %s, each ending with <a id=\"ANCHOR\"></a>", page, original)
                 .containsExactlyElementsOf(
