@@ -61,12 +61,6 @@ final class GitRepository {
                 .allMatch(name -> Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS));
     }
 
-    /** Adds the source files in the last commit of the current branch to {@code sources}. */
-    static void readLastCommit(Path repository, SourceFiles sources, Duration timeLimit)
-            throws RejectedSubmissionException {
-        readCommit(repository, "HEAD", sources, timeLimit);
-    }
-
     /** Adds the source files in {@code commit} to {@code sources}. */
     static void readCommit(Path repository, String commit, SourceFiles sources, Duration timeLimit)
             throws RejectedSubmissionException {

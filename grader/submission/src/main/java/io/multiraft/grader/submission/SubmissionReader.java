@@ -65,8 +65,8 @@ final class SubmissionReader {
             throw new UncheckedIOException(e);
         }
         if (sources.isEmpty() && !content.repositories.isEmpty()) {
-            GitRepository.readLastCommit(
-                    requireValidEncoding(content.repositories.get(0)), sources, GitRepository.TIME_LIMIT);
+            GitRepository.readCommit(
+                    requireValidEncoding(content.repositories.get(0)), "HEAD", sources, GitRepository.TIME_LIMIT);
         } else {
             readArchives(folder, content.archives, sources);
         }

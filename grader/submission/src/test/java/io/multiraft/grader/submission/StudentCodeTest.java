@@ -3,13 +3,17 @@ package io.multiraft.grader.submission;
 
 import static io.multiraft.grader.files.FileAccess.write;
 import static io.multiraft.grader.testing.Programs.git;
+import static io.multiraft.grader.testing.SampleFiles.LAB1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.testing.Programs;
+import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -23,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
@@ -33,11 +35,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The code of a student is found in any kind of submission, and hostile archives do no harm. */
 class StudentCodeTest {
-    private static final String USUAL_FOLDER = "lab1-raft/src/main/java/io/multiraft/lab1/";
     private static final String SOURCE = "package io.multiraft.lab1; class MyRaft {}";
     private static final String GIVEN_FILE = "lab1-raft/src/main/java/io/multiraft/raft/Raft.java";
 
@@ -66,20 +69,19 @@ class StudentCodeTest {
                         rejected -> assertThat(rejected.reason()).isEqualTo(reason));
     }
 
-    private void zip(String name, Charset charset, String... pathsAndTexts) throws IOException {
-        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(submissions.resolve(name)), charset)) {
-            for (int i = 0; i < pathsAndTexts.length; i += 2) {
-                zip.putNextEntry(new ZipEntry(pathsAndTexts[i]));
-                zip.write(pathsAndTexts[i + 1].getBytes(StandardCharsets.UTF_8));
-            }
-        }
+    private void zip(String name, Map<String, String> texts) {
+        write(submissions.resolve(name), SampleFiles.zip(Maps.transformValues(texts, SampleFiles::bytes)));
+    }
+
+    private List<String> names() {
+        return Lists.transform(Submission.in(submissions, Map.of()), Submission::name);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                USUAL_FOLDER, // a whole repository
-                "my project/labs-main/" + USUAL_FOLDER,
+                LAB1, // a whole repository
+                "my project/labs-main/" + LAB1,
                 "src/main/java/io/multiraft/lab1/",
                 "", // only the files of the package
                 "作业 1/"
@@ -92,22 +94,22 @@ class StudentCodeTest {
         write(submissions.resolve("alice/__MACOSX/._MyRaft.java"), "\0");
         write(submissions.resolve("alice/lab1-raft/target/copy/MyRaft.java"), SOURCE);
         write(submissions.resolve("alice/lab1-raft/src/test/java/io/multiraft/lab1/MyTest.java"), SOURCE);
-        assertThat(read().files()).containsOnlyKeys(USUAL_FOLDER + "MyRaft.java", USUAL_FOLDER + "log/Log.java");
+        assertThat(read().files()).containsOnlyKeys(LAB1 + "MyRaft.java", LAB1 + "log/Log.java");
     }
 
     @Test
     void archivesCreatedOnWindowsCanContainChineseNames() throws Exception {
-        zip("王小明.zip", Charset.forName("GBK"), "作业/MyRaft.java", SOURCE);
-        assertThat(Submission.in(submissions, Map.of()).get(0).name()).isEqualTo("王小明");
-        assertThat(read().files()).containsOnlyKeys(USUAL_FOLDER + "MyRaft.java");
+        Map<String, byte[]> files = Map.of("作业/MyRaft.java", SampleFiles.bytes(SOURCE));
+        write(submissions.resolve("王小明.zip"), SampleFiles.zip(files, Charset.forName("GBK")));
+
+        assertThat(names()).containsExactly("王小明");
+        assertThat(read().files()).containsOnlyKeys(LAB1 + "MyRaft.java");
     }
 
     @Test
     void aFolderCanContainASingleArchive() throws Exception {
-        zip("code.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE);
-        Files.createDirectory(submissions.resolve("Alice_123_file"));
-        Files.move(submissions.resolve("code.zip"), submissions.resolve("Alice_123_file/code.zip"));
-        assertThat(read().files()).containsOnlyKeys(USUAL_FOLDER + "MyRaft.java");
+        zip("Alice_123_file/code.zip", Map.of("MyRaft.java", SOURCE));
+        assertThat(read().files()).containsOnlyKeys(LAB1 + "MyRaft.java");
     }
 
     @Test
@@ -125,7 +127,7 @@ class StudentCodeTest {
             tar.write(text);
             tar.closeArchiveEntry();
         }
-        assertThat(read().files()).containsOnlyKeys(USUAL_FOLDER + "MyRaft.java");
+        assertThat(read().files()).containsOnlyKeys(LAB1 + "MyRaft.java");
     }
 
     @Test
@@ -140,21 +142,27 @@ class StudentCodeTest {
         assertRejected(Reason.UNREADABLE, "symbolic link");
     }
 
-    @Test
-    void pathsThatLeadOutOfAnArchiveAreRejected() throws IOException {
-        zip("eve.zip", StandardCharsets.UTF_8, "../../MyRaft.java", SOURCE);
-        assertRejected(Reason.UNREADABLE, "must not contain \"..\"");
+    static Stream<Arguments> invalidPaths() {
+        return Stream.of(
+                Arguments.of("must not contain \"..\"", Map.of("../../MyRaft.java", SOURCE)),
+                Arguments.of("a path that is not valid: a?b/MyRaft.java", Map.of("a\0b/MyRaft.java", SOURCE)),
+                Arguments.of("is not valid", Map.of("My\0Raft.java", SOURCE)),
+                Arguments.of("too long", Map.of("MyRaft".repeat(50) + ".java", SOURCE)),
+                Arguments.of("too long", Map.of("MyRaft.java", SOURCE, "a/".repeat(100) + "B.java", "")),
+                Arguments.of("also that of a folder", Map.of("A.java", SOURCE, "A.java/src.java", "class B {}")),
+                Arguments.of("in ?[2J/ and b/", Map.of("\033[2J/A.java", SOURCE, "b/A.java", SOURCE + " ")));
     }
 
-    @Test
-    void pathsThatAreNotValidAreRejected() throws IOException {
-        zip("eve.zip", StandardCharsets.UTF_8, "a\0b/MyRaft.java", SOURCE);
-        assertRejected(Reason.UNREADABLE, "a path that is not valid: a?b/MyRaft.java");
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("invalidPaths")
+    void invalidPathsAreRejected(String message, Map<String, String> files) {
+        zip("eve.zip", files);
+        assertRejected(Reason.UNREADABLE, message);
     }
 
     @Test
     void archivesWithTooMuchSourceCodeAreRejected() throws IOException {
-        zip("eve.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE + " ".repeat(3_000_000));
+        zip("eve.zip", Map.of("MyRaft.java", SOURCE + " ".repeat(3_000_000)));
         assertThat(Files.size(submissions.resolve("eve.zip"))).isLessThan(10_000);
         assertRejected(Reason.UNREADABLE, "too much source code");
     }
@@ -174,21 +182,9 @@ class StudentCodeTest {
     }
 
     @Test
-    void invalidFileNamesAreRejected() throws IOException {
-        zip("eve.zip", StandardCharsets.UTF_8, "My\0Raft.java", SOURCE);
-        assertRejected(Reason.UNREADABLE, "is not valid");
-        zip("eve.zip", StandardCharsets.UTF_8, "MyRaft".repeat(50) + ".java", SOURCE);
-        assertRejected(Reason.UNREADABLE, "too long");
-        zip("eve.zip", StandardCharsets.UTF_8, "A.java", SOURCE, "A.java/src.java", "class B {}");
-        assertRejected(Reason.UNREADABLE, "also that of a folder");
-        zip("eve.zip", StandardCharsets.UTF_8, "\033[2J/A.java", SOURCE, "b/A.java", SOURCE + " ");
-        assertRejected(Reason.UNREADABLE, "in ?[2J/ and b/");
-    }
-
-    @Test
     @Tag("ci")
     void aNameThatCannotBeDecodedDoesNotLeadToTheArchiveOfAnotherStudent() throws Exception {
-        zip(".bob.zip", StandardCharsets.UTF_8, USUAL_FOLDER + "MyRaft.java", SOURCE);
+        zip(".bob.zip", Map.of(LAB1 + "MyRaft.java", SOURCE));
         String script = "echo PK > $(printf '\\377').zip && ln -s ../.bob.zip $(printf '\\357\\277\\275').zip";
         Process shell = new ProcessBuilder("/bin/sh", "-c", script)
                 .directory(Files.createDirectory(submissions.resolve("eve")).toFile())
@@ -209,7 +205,7 @@ class StudentCodeTest {
 
     @Test
     void aFileWithAMillionEmptyLinesIsReadQuickly() throws IOException {
-        zip("eve.zip", StandardCharsets.UTF_8, "MyRaft.java", "\n".repeat(1_000_000));
+        zip("eve.zip", Map.of("MyRaft.java", "\n".repeat(1_000_000)));
         assertRejected(Reason.MISSING_FILES, "no file of the package io.multiraft.lab1");
     }
 
@@ -230,7 +226,7 @@ class StudentCodeTest {
 
     @Test
     void changesToTheGivenCodeAreReported() throws Exception {
-        write(submissions.resolve("gus/" + USUAL_FOLDER + "MyRaft.java"), SOURCE);
+        write(submissions.resolve("gus/" + LAB1 + "MyRaft.java"), SOURCE);
         write(submissions.resolve("gus/" + GIVEN_FILE), "interface Raft {  \r\n}");
         assertThat(read().remarks()).isEmpty();
         write(submissions.resolve("gus/" + GIVEN_FILE), "interface Raft { void help(); }");
@@ -242,7 +238,7 @@ class StudentCodeTest {
         write(
                 folder.resolve("home/" + GIVEN_FILE),
                 "import a.A;\nimport b.B;\n/** Old. */\ninterface Raft { String S = \"a // b\"; }");
-        write(submissions.resolve("gus/" + USUAL_FOLDER + "MyRaft.java"), SOURCE);
+        write(submissions.resolve("gus/" + LAB1 + "MyRaft.java"), SOURCE);
         String reworded = "import b.B; import a.A; // 新\r\ninterface Raft\r\n{\r\n\tString S=/* new */\"a // b\";\r\n}";
         write(submissions.resolve("gus/" + GIVEN_FILE), reworded);
         assertThat(read().remarks()).isEmpty();
@@ -279,10 +275,10 @@ class StudentCodeTest {
     @Test
     void aBareGitRepositoryIsReadFromItsLastCommit() throws Exception {
         Path work = folder.resolve("work");
-        write(work.resolve(USUAL_FOLDER + "MyRaft.java"), SOURCE);
+        write(work.resolve(LAB1 + "MyRaft.java"), SOURCE);
         Programs.commitAll(work);
         git(work, "clone", "-q", "--bare", ".", submissions.resolve("team 7").toString());
-        assertThat(read().files()).containsOnlyKeys(USUAL_FOLDER + "MyRaft.java");
+        assertThat(read().files()).containsOnlyKeys(LAB1 + "MyRaft.java");
     }
 
     private Path createRepository(String name) throws IOException {
@@ -299,7 +295,7 @@ class StudentCodeTest {
         Path repository = createRepository("eve");
         write(repository.resolve("info/attributes"), "*.java filter=evil");
         git(repository, "config", "filter.evil.smudge", "echo changed");
-        assertThat(read().files().get(USUAL_FOLDER + "MyRaft.java")).isEqualTo(SOURCE.getBytes(StandardCharsets.UTF_8));
+        assertThat(read().files().get(LAB1 + "MyRaft.java")).isEqualTo(SOURCE.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
@@ -338,7 +334,8 @@ class StudentCodeTest {
                 git update-ref HEAD $(git -c user.name=a -c user.email=a@example.com commit-tree -m folders $tree)
                 """;
         Programs.run(0, repository, "sh", "-ec", script);
-        assertThatThrownBy(() -> GitRepository.readLastCommit(repository, new SourceFiles(), Duration.ofMillis(200)))
+        assertThatThrownBy(
+                        () -> GitRepository.readCommit(repository, "HEAD", new SourceFiles(), Duration.ofMillis(200)))
                 .isInstanceOf(RejectedSubmissionException.class);
     }
 
@@ -364,18 +361,16 @@ class StudentCodeTest {
 
     @Test
     void aSingleRepositoryIsNotAcceptedAsTheSubmissionsFolder() throws IOException {
-        write(submissions.resolve(USUAL_FOLDER + "MyRaft.java"), SOURCE);
+        write(submissions.resolve(LAB1 + "MyRaft.java"), SOURCE);
         write(submissions.resolve("pom.xml"), "");
         assertThatThrownBy(() -> Submission.in(submissions, Map.of())).hasMessageContaining("is a single repository");
     }
 
     @Test
     void aSubmissionCanHaveTheNameOfAModule() throws IOException {
-        write(submissions.resolve(USUAL_FOLDER + "MyRaft.java"), SOURCE);
+        write(submissions.resolve(LAB1 + "MyRaft.java"), SOURCE);
         write(submissions.resolve("bob/MyRaft.java"), SOURCE);
-        assertThat(Submission.in(submissions, Map.of()))
-                .extracting(Submission::name)
-                .containsExactly("bob", "lab1-raft");
+        assertThat(names()).containsExactly("bob", "lab1-raft");
     }
 
     @Test
@@ -426,17 +421,15 @@ class StudentCodeTest {
         String gitDir = "--git-dir=" + repository;
         git(work, gitDir, "add", ".gitattributes");
         git(work, gitDir, "commit", "-q", "-m", "encoding");
-        assertThat(read().files()).containsEntry(USUAL_FOLDER + "B.java", source.getBytes(StandardCharsets.UTF_8));
+        assertThat(read().files()).containsEntry(LAB1 + "B.java", source.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
     void submissionsWithTheSameNameKeepTheirFileExtensions() throws IOException {
-        zip("alice.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE);
+        zip("alice.zip", Map.of("MyRaft.java", SOURCE));
         write(submissions.resolve("Alice/MyRaft.java"), SOURCE);
         write(submissions.resolve("notes.txt"), "not a submission");
-        assertThat(Submission.in(submissions, Map.of()))
-                .extracting(Submission::name)
-                .containsExactly("Alice", "alice.zip");
+        assertThat(names()).containsExactly("Alice", "alice.zip");
     }
 
     @Test
@@ -446,14 +439,12 @@ class StudentCodeTest {
         }
         write(submissions.resolve("alice.zip"), "");
         write(submissions.resolve("alice.zip.zip"), "");
-        assertThat(Submission.in(submissions, Map.of()))
-                .extracting(Submission::name)
-                .containsExactly("alice", "alice.zip", "alice.zip_", "bob_", "bob__");
+        assertThat(names()).containsExactly("alice", "alice.zip", "alice.zip_", "bob_", "bob__");
     }
 
     @Test
     void readingAnArchiveHasATimeLimit() throws IOException {
-        zip("eve.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE);
+        zip("eve.zip", Map.of("MyRaft.java", SOURCE));
         assertThatThrownBy(() -> ArchiveReader.read(submissions.resolve("eve.zip"), new SourceFiles(), Duration.ZERO))
                 .hasMessageContaining("takes too long");
     }
@@ -471,14 +462,8 @@ class StudentCodeTest {
     @Test
     void aSubpackageCannotMatchAPartOfAFolderName() throws Exception {
         // if the package began after "ab", the second file would have the path "../Out.java" in it
-        zip("eve.zip", StandardCharsets.UTF_8, "abc/A.java", "package io.multiraft.lab1.c;", "ab../Out.java", "");
-        assertThat(read().files()).containsOnlyKeys(USUAL_FOLDER + "A.java");
-    }
-
-    @Test
-    void deeplyNestedFoldersAreRejected() throws IOException {
-        zip("eve.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE, "a/".repeat(100) + "B.java", "");
-        assertRejected(Reason.UNREADABLE, "too long");
+        zip("eve.zip", Map.of("abc/A.java", "package io.multiraft.lab1.c;", "ab../Out.java", ""));
+        assertThat(read().files()).containsOnlyKeys(LAB1 + "A.java");
     }
 
     @Test
@@ -491,10 +476,7 @@ class StudentCodeTest {
     void longNamesOfSubmissionsLeaveRoomForAFileExtension() throws IOException {
         write(submissions.resolve("e".repeat(250) + "1.zip"), "");
         write(submissions.resolve("e".repeat(250) + "2.zip"), "");
-        assertThat(Submission.in(submissions, Map.of()))
-                .extracting(Submission::name)
-                .doesNotHaveDuplicates()
-                .allMatch(name -> name.length() <= 200);
+        assertThat(names()).doesNotHaveDuplicates().allMatch(name -> name.length() <= 200);
     }
 
     @Test
@@ -505,7 +487,7 @@ class StudentCodeTest {
         createRepository("eve");
         assertThat(read().files())
                 .hasSize(2)
-                .containsEntry(USUAL_FOLDER + "B.java", "$Format:%B$".getBytes(StandardCharsets.UTF_8));
+                .containsEntry(LAB1 + "B.java", "$Format:%B$".getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
