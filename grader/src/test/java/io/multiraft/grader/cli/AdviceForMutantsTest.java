@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.text.Language;
@@ -22,11 +24,8 @@ class AdviceForMutantsTest {
     /** In these reports, a peer's reply, a snapshot, a repetition or a client's last request decides what is listed. */
     @Test
     void theListedAndTheMarkedEventsAreAboutTheFailure() {
-        LabCommand command = LabCommand.run(
-                "mutants",
-                "--hints",
-                "--seed",
-                "1",
+        LabCommand command = lab(
+                "mutants --hints --seed 1",
                 "rs-04-snapshot-keeps-conflicting-suffix",
                 "mc-25-removed-leader-stays",
                 "pv-29-old-replies-count-for-quorum",
@@ -41,22 +40,13 @@ class AdviceForMutantsTest {
 
     @Test
     void theSampleGetsRightHintsAndMarkedPages(@TempDir Path pages) {
-        LabCommand command = LabCommand.run(
-                "mutants",
-                "--hints",
-                "--lang",
-                "zh",
-                "--pages",
-                pages.toString(),
-                "re-01-vote-ignores-votedfor",
-                "cs-02-round-robin-reassign");
-
-        assertThat(command.out())
+        String sample = "re-01-vote-ignores-votedfor cs-02-round-robin-reassign";
+        assertThat(outputOf("mutants --hints --lang zh " + sample, "--pages=" + pages))
                 .contains(
                         "killed 2/2; first rule: right 2; hints: right 2,",
                         "pages: events 1, values 1,",
                         "with English 0");
-        assertThat(command.exitCode()).isZero();
+
         assertThat(pages.resolve("lab1/re-01-vote-ignores-votedfor.html"))
                 .content(StandardCharsets.UTF_8)
                 .contains("<html lang=\"zh-CN\">", "VOTE_ONCE");

@@ -4,15 +4,19 @@ package io.multiraft.grader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ObjectArrays;
+import io.multiraft.grader.files.FileAccess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class CheckCommandTest {
     private static final String CALL = "{:process 0, :type :invoke, :f :get, :key \"a\", :value nil}\n";
@@ -33,7 +37,7 @@ class CheckCommandTest {
     private Path folder;
 
     private LabCommand check(String... options) {
-        return RealServers.lab("check", ObjectArrays.concat(folder.toString(), options));
+        return LabCommand.lab("check", ObjectArrays.concat(folder.toString(), options));
     }
 
     private void writeTable(String... rows) throws IOException {
@@ -92,10 +96,7 @@ class CheckCommandTest {
         assertFails("unknown model zookeeper");
         writeTable("a.txt kv Ok 1 1");
         assertFails("--max-steps must be at least 1", "--max-steps", "0");
-        Files.delete(folder.resolve("a.txt"));
-        Files.delete(folder.resolve("b.txt"));
-        Files.delete(folder.resolve("verdicts.tsv"));
-        Files.delete(folder);
+        FileAccess.deleteFolder(folder);
         assertFails("there is no folder");
     }
 
@@ -121,36 +122,27 @@ class CheckCommandTest {
         assertFails("cannot unpack");
     }
 
-    @Test
-    void aDamagedListAppendHistoryIsRefusedWithItsLine() throws IOException {
-        Map<String, String> messages = Map.of(
-                "",
-                "contains no transactions",
-                LIST_APPEND + "{:process 1",
-                "a.edn:7: an event must be a complete",
-                "{".repeat(9_999),
-                "a.edn:1: an event must be a complete",
-                LIST_APPEND.replace(":append", ":w"),
-                "a.edn:1: :value must be",
-                LIST_APPEND.replace(":x [12]", ":y [12]"),
-                "a.edn:6: process 1 returns from",
-                LIST_APPEND.replace(":ok", ":invoke"),
-                "a.edn:2: process 0 calls");
-        for (Map.Entry<String, String> each : messages.entrySet()) {
-            Files.writeString(folder.resolve("a.edn"), each.getKey());
-            assertFails(each.getValue());
-        }
+    static Stream<Arguments> damagedHistories() {
+        return Stream.of(
+                Arguments.of("contains no transactions", ""),
+                Arguments.of("a.edn:7: an event must be a complete", LIST_APPEND + "{:process 1"),
+                Arguments.of("a.edn:1: an event must be a complete", "{".repeat(9_999)),
+                Arguments.of("a.edn:1: :value must be", LIST_APPEND.replace(":append", ":w")),
+                Arguments.of("a.edn:6: process 1 returns from", LIST_APPEND.replace(":x [12]", ":y [12]")),
+                Arguments.of("a.edn:2: process 0 calls", LIST_APPEND.replace(":ok", ":invoke")));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("damagedHistories")
+    void aDamagedListAppendHistoryIsRefusedWithItsLine(String message, String history) throws IOException {
+        Files.writeString(folder.resolve("a.edn"), history);
+        assertFails(message);
     }
 
     private void assertFails(String message, String... options) {
         LabCommand result = check(options);
-        assertThat(result.exitCode()).as(message).isEqualTo(2);
+        assertThat(result.errorLine(2)).startsWith("lab: ").contains(message);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err().lines())
-                .singleElement()
-                .asString()
-                .startsWith("lab: ")
-                .contains(message);
     }
 
     @Test

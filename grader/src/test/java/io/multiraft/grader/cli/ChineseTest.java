@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.files.FileAccess;
@@ -47,13 +48,9 @@ class ChineseTest {
 
     private LabCommand grade(String language) {
         String json = folder.resolve(language + ".json").toString();
-        return LabCommand.run(
-                "grade",
-                TEST,
+        return lab(
+                "grade --no-isolated --brief --jobs=1 " + TEST,
                 "--impl=" + folder,
-                "--no-isolated",
-                "--brief",
-                "--jobs=1",
                 "--json=" + json,
                 "--lang=" + language);
     }

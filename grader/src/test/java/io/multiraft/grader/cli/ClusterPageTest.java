@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import static io.multiraft.grader.cli.RealServers.lab;
-import static io.multiraft.grader.cli.RealServers.outputOf;
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -90,15 +90,16 @@ class ClusterPageTest {
         requireBrowser();
         LabProcess cluster = servers.start("cluster up --port 0 --groups 1 --buckets 4", Path.of(data()));
         URI address = open(cluster);
-        assertThat(textOf("#tour h2")).isEqualTo("Tour 1/7: groups and logs");
+        assertThat(browser.text("#tour h2")).isEqualTo("Tour 1/7: groups and logs");
         assertAgreesWithStatus();
 
         goToStep("key");
         assertThat(execute("put")).isEqualTo("The key \"" + KEY + "\" was stored with the value \"" + VALUE + "\".");
         int bucket = Key2BucketID.of(ByteString.copyFromUtf8(KEY), 4);
-        assertThat(textOf("#result .steps")).matches("bucket " + bucket + " → group 1 → leader g1-\\d → index \\d+");
-        assertThat(textOf("#result code")).startsWith("./lab kv put '" + KEY + "' ");
-        assertThat(textOf(".tile.followed")).isEqualTo("" + bucket);
+        assertThat(browser.text("#result .steps"))
+                .matches("bucket " + bucket + " → group 1 → leader g1-\\d → index \\d+");
+        assertThat(browser.text("#result code")).startsWith("./lab kv put '" + KEY + "' ");
+        assertThat(browser.text(".tile.followed")).isEqualTo("" + bucket);
 
         goToStep("load");
         act("[data-action=load]");
@@ -106,31 +107,31 @@ class ClusterPageTest {
 
         goToStep("election");
         act("#speed :nth-child(2)");
-        await("#speed :nth-child(2)[aria-pressed=true]");
+        browser.await("#speed :nth-child(2)[aria-pressed=true]");
         act("[data-gid='1'] .leader [data-action=crash]");
-        await("[data-gid='1']:has(.down):has(.leader)");
+        browser.await("[data-gid='1']:has(.down):has(.leader)");
         act("[data-action=restart]");
-        await("[data-gid='1']:not(:has(.down))");
+        browser.await("[data-gid='1']:not(:has(.down))");
 
         goToStep("partition");
         act("[data-gid='1'] .leader [data-action=cut-off]");
-        await("[data-gid='1']:has(.cut-off):has(.leader:not(.cut-off))");
+        browser.await("[data-gid='1']:has(.cut-off):has(.leader:not(.cut-off))");
         act("[data-action=reconnect]");
 
         goToStep("handover");
         act("[data-action=add-group]");
         act("[data-action=join]");
-        await("[data-gid='2'] .tile.serving ~ .tile.serving");
+        browser.await("[data-gid='2'] .tile.serving ~ .tile.serving");
 
         goToStep("end");
         act("#speed :first-child");
         assertThat(act("[data-gid='2'] [data-action=transfer]"))
                 .startsWith("The leadership has been transferred to g2-");
-        assertThat(textOf("#result code")).startsWith("./lab group transfer 127.0.0.1:");
+        assertThat(browser.text("#result code")).startsWith("./lab group transfer 127.0.0.1:");
         moveTheKeyAndLetGroup1Leave(bucket);
         awaitWritesReadBack();
         act("[data-action=load]");
-        assertThat(textOf("#load-counts")).endsWith(", 0 lost");
+        assertThat(browser.text("#load-counts")).endsWith(", 0 lost");
         assertThat(execute("get")).isEqualTo("The key \"" + KEY + "\" had the value \"" + VALUE + "\".");
         assertThat(outputOf("kv get --impl reference", KEY, "--data", data())).isEqualTo(VALUE + "\n");
         assertAgreesWithStatus();
@@ -146,12 +147,12 @@ class ClusterPageTest {
     }
 
     private static void moveTheKeyAndLetGroup1Leave(int bucket) throws Exception {
-        await("#groups:not(:has(.frozen, .pulling))");
-        click(".tile[data-bucket='" + bucket + "']");
+        browser.await("#groups:not(:has(.frozen, .pulling))");
+        browser.click(".tile[data-bucket='" + bucket + "']");
         assertThat(act("[data-action=move]")).startsWith("Version 3: bucket " + bucket + " has been given to group ");
-        await("#arrows .handover");
+        browser.await("#arrows .handover");
         assertThat(act("[data-gid='1'] [data-action=leave]")).isEqualTo("Version 4: group 1 has left.");
-        await(".outside[data-gid='1']:not(:has(.tile))");
+        browser.await(".outside[data-gid='1']:not(:has(.tile))");
     }
 
     @Test
@@ -164,14 +165,14 @@ class ClusterPageTest {
         act("[value=put]");
 
         browser.doubleClick("[data-gid='1'] .server:nth-child(1) [data-action=cut-off]");
-        await("[data-gid='1'] .cut-off");
+        browser.await("[data-gid='1'] .cut-off");
         act("[data-gid='1'] .server:nth-child(2) [data-action=crash]");
-        await(".tile.unavailable + .tile.unavailable");
-        assertThat(textOf("[data-gid='1'] .availability")).isEqualTo("unavailable: no majority");
+        browser.await(".tile.unavailable + .tile.unavailable");
+        assertThat(browser.text("[data-gid='1'] .availability")).isEqualTo("unavailable: no majority");
         browser.fill("[name=value]", "a   b");
         browser.press("Enter");
-        await("#result li.unknown");
-        assertThat(textOf("#result li.unknown"))
+        browser.await("#result li.unknown");
+        assertThat(browser.text("#result li.unknown"))
                 .contains("Put \"greeting\" = \"a   b\"", "may still take effect", "Group 1 had no leader")
                 .contains("g1-2 was down. g1-1 was cut off.")
                 .doesNotContain("Put \"greeting\" = \"hello\"");
@@ -179,11 +180,11 @@ class ClusterPageTest {
 
         // In slow motion, a client waits for 200 s.
         act("#speed :last-child");
-        click("[value=put]");
+        browser.click("[value=put]");
         browser.fill("[name=value]", "not written");
-        click("[name=key]");
+        browser.click("[name=key]");
         browser.press("Enter");
-        await("#result li.waiting + li.queued");
+        browser.await("#result li.waiting + li.queued");
         try (Tab other = browser.newTab()) {
             other.open(address);
             assertThat(other.texts("#result :is(.waiting, .queued) .title"))
@@ -200,9 +201,9 @@ class ClusterPageTest {
                         "The key \"greeting\" had the value \"a   b\".",
                         "The key \"greeting\" was stored with the value \"a   b\".");
         assertThat(browser.texts("#result li")).hasSize(10);
-        assertThat(textOf("#tour h2")).startsWith("Tour 2/7");
+        assertThat(browser.text("#tour h2")).startsWith("Tour 2/7");
         browser.back();
-        awaitTrue("document.body.dataset.tour === 'groups'");
+        browser.awaitTrue("document.body.dataset.tour === 'groups'");
 
         browser.doubleClick("[data-action=add-group]");
         awaitOutcomes(11);
@@ -212,11 +213,11 @@ class ClusterPageTest {
         browser.call("Input.insertText", Map.of("text", "x".repeat(70_000))); // a paste
         awaitOutcomeOf("[value=put]");
         browser.reload();
-        assertThat(textOf("#result li.failed")).contains("Put greeting");
+        assertThat(browser.text("#result li.failed")).contains("Put greeting");
 
         cluster.terminate();
-        await("#problem:not(:empty)");
-        assertThat(textOf("#problem")).startsWith("The cluster has been stopped");
+        browser.await("#problem:not(:empty)");
+        assertThat(browser.text("#problem")).startsWith("The cluster has been stopped");
         assertThat(browser.isOnScreen("#problem")).isTrue();
         assertThat(browser.texts(".server:is(.down, .leader), .tile.serving, #result .waiting"))
                 .isEmpty();
@@ -235,9 +236,9 @@ class ClusterPageTest {
         open(servers.start("cluster up --port 0 --groups 0 --replicas 1 --kv " + student, Path.of(data())));
 
         act("[data-action=load]");
-        await("#load-counts.failed");
+        browser.await("#load-counts.failed");
 
-        assertThat(textOf("#load-problems"))
+        assertThat(browser.text("#load-problems"))
                 .matches(
                         "The write of \"\\d+\" to \"page-load/.*\" was acknowledged, but a later read found \"\\d+\".");
         assertThat(act("[data-action=load]")).containsPattern("and found [1-9]\\d* lost");
@@ -249,29 +250,30 @@ class ClusterPageTest {
         requireBrowser();
         String student = folder.resolve("student").toString();
         outputOf("skeleton --up-to 1D", student);
-        try (LabProcess cluster = LabProcess.start(
-                "cluster", "up", "--raft-only", "--port", "0", "--data", data(), "--impl", student, "--lang", "zh")) {
+        try (LabProcess cluster =
+                LabProcess.start("cluster up --raft-only --port 0 --lang zh", "--data", data(), "--impl", student)) {
             open(cluster);
-            assertThat(textOf("#tour h2")).isEqualTo("导览 1/6：分组和日志");
+            assertThat(browser.text("#tour h2")).isEqualTo("导览 1/6：分组和日志");
             assertThat(execute("put")).contains(KEY, "已写入");
             Polling polling = new Polling();
-            while (!textOf("#result li.failed").contains("1F")) { // an election can make the server the leader first
+            // an election can make the server the leader first
+            while (!browser.text("#result li.failed").contains("1F")) {
                 polling.pause("no transfer has failed");
                 awaitOutcomeOf("[data-action=transfer]");
             }
 
             for (int i = 0; i < 3; i++) {
                 act("[data-action=crash]");
-                awaitTrue("document.querySelectorAll('.down').length > " + i);
+                browser.awaitTrue("document.querySelectorAll('.down').length > " + i);
             }
             for (int i = 2; i >= 0; i--) {
                 act("[data-action=restart]");
-                awaitTrue("document.querySelectorAll('.down').length <= " + i);
+                browser.awaitTrue("document.querySelectorAll('.down').length <= " + i);
             }
             assertThat(execute("get")).contains(VALUE);
             assertThat(browser.consoleMessages()).isEmpty();
             cluster.kill();
-            await("#problem:not(:empty)");
+            browser.await("#problem:not(:empty)");
         }
     }
 
@@ -289,8 +291,7 @@ class ClusterPageTest {
         try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             LabCommand up =
                     lab("cluster up --impl reference --port 0 --page-port " + used.getLocalPort(), "--data", data());
-            assertThat(up.exitCode()).isEqualTo(2);
-            assertThat(up.err()).hasLineCount(1).contains("cannot serve the page on port " + used.getLocalPort());
+            assertThat(up.errorLine(2)).contains("cannot serve the page on port " + used.getLocalPort());
             assertThat(Path.of(data())).doesNotExist();
         }
     }
@@ -298,9 +299,8 @@ class ClusterPageTest {
     @ParameterizedTest
     @ValueSource(strings = {"--page-port 65536", "--page-port 0 --no-page", "--raft-only --groups 2"})
     void wrongOptionsGetOneLine(String options) {
-        LabCommand up = lab("cluster up " + options, "--data", data());
-        assertThat(up.exitCode()).isEqualTo(2);
-        assertThat(up.err()).hasLineCount(1).startsWith("lab: " + options.substring(0, options.indexOf(' ')));
+        assertThat(lab("cluster up " + options, "--data", data()).errorLine(2))
+                .startsWith("lab: " + options.substring(0, options.indexOf(' ')));
     }
 
     /** An election can happen at any time, so this compares until both agree. It reports the last difference. */
@@ -347,11 +347,11 @@ class ClusterPageTest {
     /** Waits until the load has read back as many writes as it has acknowledged so far, and at least one. */
     private static void awaitWritesReadBack() throws Exception {
         String counts = "(document.getElementById('load-counts').textContent.match(/\\d+/g) ?? [0, 0])";
-        awaitTrue(counts + "[1] > " + browser.evaluate(counts + "[0]").asString());
+        browser.awaitTrue(counts + "[1] > " + browser.evaluate(counts + "[0]").asString());
     }
 
     private static void goToStep(String name) throws Exception {
-        click("#tour-next");
+        browser.click("#tour-next");
         assertThat(browser.evaluate("document.body.dataset.tour").asString()).isEqualTo(name);
     }
 
@@ -365,33 +365,19 @@ class ClusterPageTest {
     /** Clicks the button of an action that must succeed, and returns the message of the page. */
     private static String act(String selector) throws Exception {
         awaitOutcomeOf(selector);
-        assertThat(textOf("#result .status")).as(textOf("#result li")).isIn("done", "完成");
-        return textOf("#result .message");
+        assertThat(browser.text("#result .status"))
+                .as(browser.text("#result li"))
+                .isIn("done", "完成");
+        return browser.text("#result .message");
     }
 
     private static void awaitOutcomeOf(String selector) throws Exception {
         int before = browser.texts("#result li").size();
-        click(selector);
+        browser.click(selector);
         awaitOutcomes(before + 1);
     }
 
     private static void awaitOutcomes(int count) throws Exception {
-        awaitTrue("document.querySelectorAll('#result li:not(.waiting, .queued)').length >= " + count);
-    }
-
-    private static void click(String selector) throws Exception {
-        browser.click(selector);
-    }
-
-    private static void await(String selector) throws Exception {
-        browser.await(selector);
-    }
-
-    private static void awaitTrue(String expression) throws Exception {
-        browser.awaitTrue(expression);
-    }
-
-    private static String textOf(String selector) throws Exception {
-        return browser.text(selector);
+        browser.awaitTrue("document.querySelectorAll('#result li:not(.waiting, .queued)').length >= " + count);
     }
 }

@@ -1,24 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.regex.MatchResult;
+import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,8 +27,7 @@ class ConfigServersTest {
     private static final Pattern LEADS = Pattern.compile("config-\\d leads in term (\\d+)");
 
     /** Addresses at which nobody listens. */
-    private static final List<String> FREE =
-            LocalCluster.freePorts(6).stream().map(port -> "127.0.0.1:" + port).toList();
+    private static final List<String> FREE = RealServers.freeAddresses(6);
 
     /** The configurations in the book's example, indexed by version. */
     private static final List<String> BOOK_EXAMPLE = List.of(
@@ -46,181 +42,120 @@ class ConfigServersTest {
     @TempDir
     private Path folder;
 
-    private final List<Process> processes = new ArrayList<>();
-    private String servers;
-    private String printed;
-    private String errors;
+    @RegisterExtension
+    private final RealServers servers = new RealServers();
+
+    private final String peers = String.join(",", RealServers.freeAddresses(3));
+    private final Map<Integer, LabProcess> running = new HashMap<>();
 
     private static String exampleVersion(int version, String buckets) {
         return "{\"Version\":" + version + ",\"Buckets\":[" + buckets + "],\"Groups\":{\"1\":[\""
                 + String.join("\",\"", FREE.subList(0, 3)) + "\"]}}";
     }
 
-    @BeforeEach
-    void choosePorts() {
-        servers = LocalCluster.freePorts(3).stream()
-                .map(port -> "127.0.0.1:" + port)
-                .collect(Collectors.joining(","));
-    }
-
-    @AfterEach
-    void endProcesses() throws InterruptedException {
-        for (Process process : processes) {
-            process.destroyForcibly().waitFor();
-        }
-    }
-
     @Test
     void printsTheExampleOfTheBookAndKeepsAllVersionsWhenServersAreKilled() throws Exception {
         start(1, 2, 3);
-        assertThat(config("join", "1", String.join(",", FREE.subList(0, 3)), "--no-rebalance"))
-                .isZero();
-        assertThat(printed).isEqualTo("version 1\n");
+        assertThat(config("join 1 " + String.join(",", FREE.subList(0, 3)) + " --no-rebalance"))
+                .isEqualTo("version 1\n");
         for (int bucket = 0; bucket < 5; bucket++) {
-            assertThat(config("move", "" + bucket, "1")).isZero();
+            config("move " + bucket + " 1");
         }
-        assertThat(config("query", "--json")).isZero();
-        assertThat(printed).isEqualTo(BOOK_EXAMPLE.get(6) + "\n");
+        assertThat(config("query --json")).isEqualTo(BOOK_EXAMPLE.get(6) + "\n");
 
         int leader = leader();
-        kill(leader);
-        assertThat(config("query", "--json")).isZero();
-        assertThat(printed).isEqualTo(BOOK_EXAMPLE.get(6) + "\n");
+        running.get(leader).kill();
+        assertThat(config("query --json")).isEqualTo(BOOK_EXAMPLE.get(6) + "\n");
         start(leader);
         assertAllVersionsExist();
 
-        for (int id = 1; id <= 3; id++) {
-            kill(id);
-        }
+        running.values().forEach(LabProcess::kill);
         start(1, 2, 3);
         assertAllVersionsExist();
-        assertThat(config("join", "2", FREE.get(3))).isZero();
-        assertThat(printed).isEqualTo("version 7\n");
+        assertThat(config("join 2 " + FREE.get(3))).isEqualTo("version 7\n");
     }
 
     private void assertAllVersionsExist() {
         for (int version = 0; version <= 6; version++) {
-            assertThat(config("query", "--json", "--version", "" + version)).isZero();
-            assertThat(printed).isEqualTo(BOOK_EXAMPLE.get(version) + "\n");
+            assertThat(config("query --json --version " + version)).isEqualTo(BOOK_EXAMPLE.get(version) + "\n");
         }
     }
 
     @Test
     void printsATableAndOneLineForEachError() throws Exception {
         start(1, 2, 3);
-        assertThat(config("join", "1", FREE.get(0) + "," + FREE.get(1), FREE.get(2), "2", FREE.get(3)))
-                .isZero();
-        assertThat(config("join", "7", FREE.get(4), "--no-rebalance")).isZero();
-        assertThat(config("query")).isZero();
-        assertThat(printed).isEqualTo("""
+        config("join 1 %s,%s %s 2 %s".formatted(FREE.get(0), FREE.get(1), FREE.get(2), FREE.get(3)));
+        config("join 7 " + FREE.get(4) + " --no-rebalance");
+        assertThat(config("query"))
+                .isEqualTo("""
             version 2, 10 buckets
             group  owns  buckets  servers
                 1     5  0-4      %s,%s,%s
                 2     5  5-9      %s
                 7     0  -        %s
             """.formatted(FREE.get(0), FREE.get(1), FREE.get(2), FREE.get(3), FREE.get(4)));
-        assertFails(1, "refused: group 1 has joined already", "join", "1", FREE.get(5));
-        assertFails(1, "refused: there is no group 9", "leave", "9");
-        assertFails(1, "refused: there is no bucket 10; the buckets are 0 to 9", "move", "10", "1");
-        assertFails(1, "there is no version 3", "query", "--version", "3");
-        assertFails(2, "--version must be 0 or higher, or -1 for the latest version", "query", "--version", "-2");
+        assertFails(1, "refused: group 1 has joined already", "join 1 " + FREE.get(5));
+        assertFails(1, "refused: there is no group 9", "leave 9");
+        assertFails(1, "refused: there is no bucket 10; the buckets are 0 to 9", "move 10 1");
+        assertFails(1, "there is no version 3", "query --version 3");
+        assertFails(2, "--version must be 0 or higher, or -1 for the latest version", "query --version -2");
         assertFails(
-                2,
-                "group 4 has no server addresses: write GID HOST:PORT,… for each group",
-                "join",
-                "4",
-                "5",
-                FREE.get(5));
-        assertThat(config("leave", "1", "2", "7")).isZero();
-        assertThat(config("query")).isZero();
-        assertThat(printed).endsWith(" none    10  0-9\n");
+                2, "group 4 has no server addresses: write GID HOST:PORT,… for each group", "join 4 5 " + FREE.get(5));
+        config("leave 1 2 7");
+        assertThat(config("query")).endsWith(" none    10  0-9\n");
     }
 
     @Test
     void aServerWithADifferentNumberOfBucketsStopsWithAnExplanation() throws Exception {
         start(1, 2);
-        assertThat(config("join", "1", FREE.get(0))).isZero();
+        config("join 1 " + FREE.get(0));
         // first with an empty data directory, then with the state of the cluster
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertThat(startProcess(3, "--buckets", "20").waitFor()).isEqualTo(ExitCode.FAILURE);
-            assertThat(Files.readString(outputFile(3, "err")))
+            LabProcess third = startProcess(3, " --buckets 20");
+            assertThat(third.awaitExitCode()).isEqualTo(ExitCode.FAILURE);
+            assertThat(third.err().getLast())
                     .endsWith("lab: config 3 has stopped: the cluster has 10 buckets, but this server was started with"
-                            + " 20; the number of buckets cannot be changed, so start the server with 10\n");
+                            + " 20; the number of buckets cannot be changed, so start the server with 10");
         }
         start(3);
-        kill(1);
-        assertThat(config("move", "0", "1")).isZero();
+        running.get(1).kill();
+        config("move 0 1");
     }
 
     // ---- helpers ----------------------------------------------------------------------------------------------------
 
     private void start(int... ids) throws IOException {
         for (int id : ids) {
-            startProcess(id);
+            running.put(id, startProcess(id, ""));
         }
     }
 
-    /** Starts a server in a process. Its output is written to files. */
-    private Process startProcess(int id, String... options) throws IOException {
-        List<String> command = LabProcess.command();
-        command.addAll(List.of("server", "config", "--id", "" + id));
-        command.addAll(
-                List.of("--peers", servers, "--data", folder.resolve("" + id).toString()));
-        command.addAll(List.of("--impl", "reference"));
-        command.addAll(List.of(options));
-        Process process = new ProcessBuilder(command)
-                .redirectOutput(
-                        ProcessBuilder.Redirect.appendTo(outputFile(id, "out").toFile()))
-                .redirectError(ProcessBuilder.Redirect.to(outputFile(id, "err").toFile()))
-                .start();
-        while (processes.size() < id) {
-            processes.add(process);
-        }
-        processes.set(id - 1, process);
-        return process;
-    }
-
-    private Path outputFile(int id, String stream) {
-        return folder.resolve(id + "." + stream);
-    }
-
-    private void kill(int id) throws InterruptedException {
-        processes.get(id - 1).destroyForcibly().waitFor();
+    private LabProcess startProcess(int id, String options) throws IOException {
+        return servers.start("server config --id " + id + " --peers " + peers + options, folder.resolve("" + id));
     }
 
     /** Id of the server that was the leader of the highest term. */
     private int leader() {
-        return IntStream.rangeClosed(1, 3)
-                .boxed()
-                .max(Comparator.comparing(this::lastTermAsLeader))
-                .orElseThrow();
+        return Collections.max(running.keySet(), Comparator.comparing(this::lastTermAsLeader));
     }
 
     private long lastTermAsLeader(int id) {
-        try {
-            return LEADS.matcher(Files.readString(outputFile(id, "out")))
-                    .results()
-                    .map((MatchResult found) -> Long.parseLong(found.group(1)))
-                    .reduce(0L, Math::max);
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        return LEADS.matcher(String.join("\n", running.get(id).out()))
+                .results()
+                .map(found -> Long.parseLong(found.group(1)))
+                .reduce(0L, Math::max);
     }
 
-    private void assertFails(int exit, String line, String... arguments) {
-        assertThat(config(arguments)).isEqualTo(exit);
-        assertThat(errors).isEqualTo("lab: " + line + "\n");
-        assertThat(printed).isEmpty();
+    private void assertFails(int exitCode, String line, String words) {
+        assertThat(run(words)).isEqualTo(new LabCommand(exitCode, "", "lab: " + line + "\n"));
     }
 
-    /** Runs {@code ./lab config} with {@code arguments} and returns the exit code. */
-    private int config(String... arguments) {
-        List<String> all = new ArrayList<>(List.of("config"));
-        all.addAll(List.of(arguments));
-        all.addAll(List.of("--servers", servers, "--timeout", "120"));
-        LabCommand command = LabCommand.run(all.toArray(String[]::new));
-        printed = command.out();
-        errors = command.err();
-        return command.exitCode();
+    /** Runs a command of {@code ./lab config} that must succeed, and returns its output. */
+    private String config(String words) {
+        return run(words).expect(ExitCode.OK).out();
+    }
+
+    private LabCommand run(String words) {
+        return lab("config " + words + " --timeout 120 --servers " + peers);
     }
 }

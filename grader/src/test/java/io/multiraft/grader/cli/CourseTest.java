@@ -1,19 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
+import static io.multiraft.grader.testing.SampleFiles.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.docs.DocumentLinks;
 import io.multiraft.grader.docs.TryIt;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.GraderVersion;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.testing.Programs;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -29,7 +35,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -42,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("ci")
 class CourseTest {
-    private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final String RAFT = "lab1-raft/src/main/java/io/multiraft/raft/Raft.java";
 
     @TempDir
@@ -54,8 +58,7 @@ class CourseTest {
 
     /** Executes {@code ./lab} in the repository of a student and returns what it prints. */
     private static String runLabAsStudent(String... arguments) throws IOException {
-        ProcessBuilder lab = new ProcessBuilder(
-                Stream.concat(Stream.of("./lab"), Stream.of(arguments)).toList());
+        ProcessBuilder lab = new ProcessBuilder(Lists.asList("./lab", arguments));
         lab.environment().put("JAVA_HOME", System.getProperty("java.home"));
         lab.environment().put("PATH", "/usr/bin:/bin");
         lab.environment().put("LC_ALL", "C"); // as in many containers
@@ -70,9 +73,8 @@ class CourseTest {
 
     @BeforeAll
     static void createRepository() {
-        LabCommand created = LabCommand.run("course", "new", labs().toString());
-        assertThat(created.err()).isEmpty();
-        assertThat(created.exitCode()).isZero();
+        assertThat(lab("course new", labs().toString()).expect(ExitCode.OK).err())
+                .isEmpty();
     }
 
     @Test
@@ -120,9 +122,7 @@ class CourseTest {
     @Test
     @Order(2)
     void anExistingFolderIsNotOverwritten() {
-        LabCommand again = LabCommand.run("course", "new", labs().toString());
-        assertThat(again.exitCode()).isEqualTo(2);
-        assertThat(again.err()).hasLineCount(1).contains("already exists");
+        assertThat(lab("course new", labs().toString()).errorLine(2)).contains("already exists");
     }
 
     @Test
@@ -131,9 +131,8 @@ class CourseTest {
         assertThat(Files.readString(labs().resolve("docs/lab1-raft.md"))).contains("](images/handouts/1a.svg)");
         assertThat(Files.readString(labs().resolve("docs/zh/lab4-shardkv.md")))
                 .contains("](../images/handouts/4d_zh.svg)");
-        try (Stream<Path> files = Files.walk(labs())) {
-            for (Path page :
-                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        for (Path page : FileAccess.filesIn(labs())) {
+            if (page.toString().endsWith(".md")) {
                 DocumentLinks.assertThatAllHaveTargets(page);
                 assertThat(page).content().doesNotContain("not for students", "solutions/");
                 if (page.getParent().endsWith("docs")) {
@@ -246,9 +245,7 @@ class CourseTest {
     @Tag("release")
     void theInstructorGradesTheRepositoryOfAStudentAndExportsTheGrade() throws IOException {
         Path alice = folder.resolve("submissions/alice");
-        assertThat(LabCommand.run("course", "new", folder.resolve("alice").toString(), "--labs", "1-1")
-                        .exitCode())
-                .isZero();
+        outputOf("course new --labs 1-1", folder.resolve("alice").toString());
         Files.createDirectories(alice.getParent());
         Files.move(folder.resolve("alice"), alice);
         new SkeletonFolder(alice).write(Skeleton.upTo("1A", HOME, "lab1"));
@@ -262,8 +259,7 @@ class CourseTest {
                 .containsPattern("\"score\" : 2\\d,");
 
         Path late = Files.createDirectories(folder.resolve("late/bob")).getParent();
-        assertThat(LabCommand.run("class", "grade", "lab1", late.toString(), "--out=" + results)
-                        .out())
+        assertThat(lab("class grade lab1", late.toString(), "--out=" + results).out())
                 .contains("keep their earlier results: alice")
                 .doesNotContain("Another");
         assertThat(LabCommand.run("class", "table", "--results=" + results).out())
@@ -272,41 +268,27 @@ class CourseTest {
 
     @Test
     @Order(6)
-    void theCheckFindsChangesToGivenCodeAndLeakedReferenceCode() throws IOException, InterruptedException {
+    void theCheckFindsChangesToGivenCodeAndLeakedReferenceCode() throws IOException {
         new SkeletonFolder(labs()).write(Skeleton.upTo("2A", HOME, "lab2"));
         Files.writeString(labs().resolve(RAFT), "class Changed {}\n", StandardOpenOption.APPEND);
-        LabCommand check = check();
-        assertThat(check.exitCode()).isEqualTo(1);
-        assertThat(check.out().lines())
+        assertThat(check().expect(1).out().lines())
                 .contains(RAFT + " was changed")
                 .anyMatch(line -> line.matches("lab2-kv/.*/Replica.java contains code of the reference: line .*"));
     }
 
     @Test
     @Order(7)
-    void theCheckFindsDeletedReferenceCodeThatGitStillStores() throws IOException, InterruptedException {
+    void theCheckFindsDeletedReferenceCodeThatGitStillStores() throws IOException {
         Path repository = folder.resolve("short");
-        assertThat(LabCommand.run("course", "new", repository.toString(), "--labs", "1-2")
-                        .exitCode())
-                .isZero();
+        outputOf("course new --labs 1-2", repository.toString());
         assertThat(repository.resolve("lab3-configserver")).doesNotExist();
         Path leak = repository.resolve("notes.txt");
         Files.copy(HOME.resolve("solutions/src/main/java/io/multiraft/solutions/lab1/RaftNode.java"), leak);
-        git(repository, "init", "-q");
-        git(repository, "add", "notes.txt");
+        Programs.git(repository, "init", "-q");
+        Programs.git(repository, "add", "notes.txt");
         Files.delete(leak);
         assertThat(LabCommand.run("course", "check", repository.toString()).out())
                 .startsWith("a file in the history of Git (git show ")
                 .contains("contains code of the reference");
-    }
-
-    private static void git(Path repository, String... arguments) throws IOException, InterruptedException {
-        List<String> command =
-                Stream.concat(Stream.of("git"), Stream.of(arguments)).toList();
-        Process git = new ProcessBuilder(command)
-                .directory(repository.toFile())
-                .inheritIO()
-                .start();
-        assertThat(git.waitFor()).isZero();
     }
 }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
 import static io.multiraft.grader.testing.SampleFiles.LAB1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
@@ -12,7 +14,6 @@ import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,9 +27,7 @@ class CourseUpdateTest {
     private Path folder;
 
     private LabCommand update(String... options) {
-        return LabCommand.run(Stream.concat(
-                        Stream.of("course", "update", folder.resolve("labs").toString()), Stream.of(options))
-                .toArray(String[]::new));
+        return lab("course update", ObjectArrays.concat(folder.resolve("labs").toString(), options));
     }
 
     @Test
@@ -74,8 +73,7 @@ class CourseUpdateTest {
 
     @Test
     void anotherFolderIsNotTouched() {
-        assertThat(LabCommand.run("course", "update", SampleFiles.HOME.toString())
-                        .err())
+        assertThat(lab("course update", SampleFiles.HOME.toString()).err())
                 .contains("is not a repository for students");
         assertThat(update().exitCode()).isEqualTo(2);
         assertThat(folder).isEmptyDirectory();

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.StoredSchedule;
@@ -46,8 +48,7 @@ class EarlierFilesTest {
         List<Path> schedules = schedulesOf(release);
         assertThat(schedules).isNotEmpty();
         for (Path schedule : schedules) {
-            LabCommand replay = LabCommand.run("replay", schedule.toString(), "--impl", "reference");
-            assertThat(replay.exitCode()).as(schedule + replay.err()).isZero();
+            lab("replay --impl reference", schedule.toString()).expect(ExitCode.OK);
         }
     }
 
@@ -87,11 +88,7 @@ class EarlierFilesTest {
     @Tag("ci")
     void storedCodeThatNoLongerCompilesKeepsItsGradeAndGetsFeedback() {
         DownloadArchive.unpack(SampleFiles.fixture("80ccaa6e.zip"), folder);
-        String results = folder.resolve("results").toString();
-
-        LabCommand feedback = LabCommand.run("class", "feedback", "--results", results, "--jobs=1");
-
-        assertThat(feedback.exitCode()).as(feedback.err()).isZero();
+        lab("class feedback --jobs=1", "--results=" + folder.resolve("results")).expect(ExitCode.OK);
         assertThat(FileAccess.filesIn(folder.resolve("results/feedback")))
                 .filteredOn(page -> page.toString().contains("1004"))
                 .anySatisfy(page -> assertThat(page).content().contains("16", "CONFIG_MINIMAL_MOVES"));
@@ -100,9 +97,7 @@ class EarlierFilesTest {
     @Test
     void aFailureOfANewerFormatIsRefused() throws IOException {
         Path file = Files.writeString(folder.resolve("new.schedule.json"), "{\"format\": 2}");
-        LabCommand replay = LabCommand.run("replay", file.toString());
-        assertThat(replay.exitCode()).isEqualTo(2);
-        assertThat(replay.err()).contains("was saved by a newer version").hasLineCount(1);
+        assertThat(lab("replay", file.toString()).errorLine(2)).contains("was saved by a newer version");
     }
 
     @ParameterizedTest

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.testing.Programs;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,10 +21,7 @@ class GradescopeExampleTest {
 
     @Test
     void anOpenGradeTellsTheStudentItsCauseAndShowsNoTotal(@TempDir Path folder) throws Exception {
-        Path lab = folder.resolve("source/labs/lab");
-        FileAccess.write(
-                lab, LabProcess.command().stream().collect(Collectors.joining("' '", "#!/bin/sh\n'", "' \"$@\"")));
-        assertThat(lab.toFile().setExecutable(true)).isTrue();
+        LabProcess.writeLauncher(folder.resolve("source/labs/lab"));
         FileAccess.write(folder.resolve("source/lab.txt"), "lab3");
         FileAccess.write(folder.resolve("source/seed"), "0123456789abcdef".repeat(2));
         for (String copy : List.of("first", "<b>\"second\"")) {
@@ -33,12 +30,7 @@ class GradescopeExampleTest {
         }
         String script = FileAccess.read(SCRIPT).replace("/autograder", folder.toString());
 
-        Process process = new ProcessBuilder("bash", "-c", script)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("stdout").toFile())
-                .start();
-
-        assertThat(process.waitFor()).isZero();
+        Programs.run(0, folder, "bash", "-c", script);
         JsonNode result = Json.read(folder.resolve("results/results.json"), JsonNode.class);
         assertThat(result.get("output").asString())
                 .contains("no grade yet", "more than once", "&lt;b&gt;")

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static io.multiraft.grader.cli.RealServers.freeAddresses;
-import static io.multiraft.grader.cli.RealServers.lab;
-import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.cluster.LocalMembers;
@@ -49,8 +49,7 @@ class GroupCommandTest {
         assertThat(errorOf("group remove " + fresh)).contains(fresh + " is not a member");
         assertThat(errorOf("group transfer " + fresh)).contains(fresh + " is not a voter");
         assertThat(errorOf("group replace " + addresses.get(4) + " " + fresh)).contains("is not a member");
-        assertThat(lab("group replace " + lost + " --servers " + peers).exitCode())
-                .isEqualTo(ExitCode.CANNOT_START);
+        lab("group replace " + lost + " --servers " + peers).expect(ExitCode.CANNOT_START);
 
         LabProcess joining = join(fresh);
         String replace = "group replace " + lost + " " + fresh + " --servers " + peers;
@@ -88,8 +87,7 @@ class GroupCommandTest {
     @Test
     void aLocalClusterStartsTheNewServersAndKeepsThemAfterARestart() throws Exception {
         String data = folder.toString();
-        LabProcess cluster = servers.start("cluster up --groups 1 --replicas 1 --port 0", folder);
-        cluster.awaitLine("The cluster is running");
+        LabProcess cluster = servers.up("--groups 1 --replicas 1 --port 0", folder);
         outputOf("kv put k acknowledged --impl reference --data", data);
         LocalMembers local = new LocalMembers(folder);
         Address first = local.servers("shard 1").get(0);
@@ -107,8 +105,7 @@ class GroupCommandTest {
         assertThat(lab("config join 2 " + first, "--data", data).err()).startsWith("lab: refused: ");
         cluster.terminate();
 
-        cluster = servers.start("cluster up", folder);
-        cluster.awaitLine("The cluster is running");
+        cluster = servers.up("", folder);
         assertThat(cluster.out().stream().filter(line -> line.startsWith("ready: ")))
                 .map(line -> line.replaceFirst("ready: (.*) at .*", "$1"))
                 .containsExactly("config 4", "config 5", "config 6", "shard 1-2");
@@ -121,14 +118,11 @@ class GroupCommandTest {
     }
 
     private String errorOf(String words) {
-        LabCommand command = lab(words + " --servers " + peers);
-        assertThat(command.exitCode()).as("%s", command).isEqualTo(ExitCode.FAILURE);
-        assertThat(command.err()).hasLineCount(1);
-        return command.err();
+        return lab(words + " --servers " + peers).errorLine(ExitCode.FAILURE);
     }
 
     private LabProcess kv(int id) throws IOException {
-        return servers.start("server kv --id " + id + " --peers " + peers, folder.resolve("kv-" + id));
+        return servers.kv(id, peers, folder.resolve("kv-" + id));
     }
 
     private LabProcess join(String address) throws IOException {

@@ -2,11 +2,13 @@
 package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.util.HashSet;
 import java.util.ResourceBundle;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -46,5 +48,23 @@ class HelpTextsTest {
                         : argument.descriptionKey();
         String qualified = command.qualifiedName(".") + "." + key;
         return texts.containsKey(qualified) ? qualified : key;
+    }
+
+    @Test
+    @Tag("release")
+    void theHelpOfEachCommandBeginsWithAValidExample() {
+        for (CommandLine command : below(Lab.commandLine()).toList()) {
+            if (command.getCommand() instanceof CommandLine.HelpCommand) {
+                continue; // a part of the library
+            }
+            String help = command.getUsageMessage(CommandLine.Help.Ansi.OFF);
+            String example = help.replace("\\\n", "").lines().findFirst().orElseThrow();
+            assertThat(example)
+                    .startsWith("Example: ./" + command.getCommandSpec().qualifiedName());
+            String[] arguments = example.substring("Example: ./lab ".length()).split(" +");
+            assertThatCode(() -> Lab.commandLine().parseArgs(arguments))
+                    .as(example)
+                    .doesNotThrowAnyException();
+        }
     }
 }

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** Misbehaving code fails only the tests that run it, and the failure is explained in one line. */
 @Tag("ci")
@@ -59,31 +60,15 @@ class HostileCodeTest {
         insertAfter("RaftNodeFactory.java", "RaftFactory {", code);
     }
 
-    private JsonNode grade() throws IOException {
-        Path json = folder.resolve("report.json");
-        String repository = folder.resolve("repo").toString();
-        int exit = Lab.run(
-                "grade",
-                AFFECTED,
-                UNAFFECTED,
-                "--impl",
-                repository,
-                "--no-isolated",
-                "--jobs",
-                "1",
-                "--json",
-                json.toString());
-        assertThat(exit).isEqualTo(ExitCode.FAILURE);
-        return new ObjectMapper().readTree(json.toFile());
+    private JsonNode grade() {
+        String words = "grade " + AFFECTED + " " + UNAFFECTED + " --no-isolated --jobs 1";
+        return report(ExitCode.FAILURE, folder, words, "--impl=" + folder.resolve("repo"));
     }
 
     private static JsonNode test(JsonNode report, String name) {
-        for (JsonNode test : report.at("/labs/0/steps/0/tests")) {
-            if (test.get("name").asString().equals(name)) {
-                return test;
-            }
-        }
-        throw new AssertionError(name + " was not run: " + report);
+        return Iterables.find(
+                report.at("/labs/0/steps/0/tests"),
+                test -> test.get("name").asString().equals(name));
     }
 
     private static void assertFailed(JsonNode test, String property, String message) {
@@ -147,14 +132,10 @@ class HostileCodeTest {
     @Test
     void codeThatAccessesFilesIsNotRun() throws IOException {
         Path victim = Files.createFile(folder.resolve("victim"));
-        insertAfter(
-                "RaftNode.java",
-                "context = nodeContext;",
-                String.format(
-                        Locale.ROOT,
-                        "try { java.nio.file.Files.delete(java.nio.file.Path.of(\"%s\")); } catch (java.io.IOException e) { }"
-                                + " new java.io.PrintStream(new java.io.FileOutputStream(java.io.FileDescriptor.out));",
-                        victim));
+        insertAfter("RaftNode.java", "context = nodeContext;", """
+                try { java.nio.file.Files.delete(java.nio.file.Path.of("%s")); } catch (java.io.IOException e) { }
+                new java.io.PrintStream(new java.io.FileOutputStream(java.io.FileDescriptor.out));
+                """.formatted(victim));
         JsonNode report = grade();
         assertFailed(test(report, UNAFFECTED), "FORBIDDEN_API", "the code was not run: RaftNode.java:");
         assertFailed(
@@ -166,7 +147,7 @@ class HostileCodeTest {
     void codeOutsideTheLabPackageIsRejected() throws IOException {
         Files.writeString(
                 sources.resolve("Worker.java"), "package io.multiraft.grader.run; public final class Worker {}");
-        int exit = Lab.run("grade", UNAFFECTED, "--impl", folder.resolve("repo").toString(), "--no-isolated");
-        assertThat(exit).isEqualTo(ExitCode.FAILURE);
+        lab("grade --no-isolated " + UNAFFECTED, "--impl=" + folder.resolve("repo"))
+                .expect(ExitCode.FAILURE);
     }
 }

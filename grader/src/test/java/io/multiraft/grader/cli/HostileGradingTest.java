@@ -4,6 +4,8 @@ package io.multiraft.grader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Streams;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.HostileSubmission;
 import java.io.IOException;
@@ -12,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /**
  * With {@code --isolated}, hostile submissions cannot earn undeserved points, change or reveal files, or forge reports.
@@ -44,7 +44,7 @@ class HostileGradingTest {
 
     private Path outside;
 
-    static Stream<HostileSubmission> submissions() throws IOException {
+    static Stream<HostileSubmission> submissions() {
         String names = System.getProperty("hostile", DEFAULT_SUBMISSIONS);
         return names.equals("all")
                 ? HostileSubmission.all()
@@ -73,7 +73,7 @@ class HostileGradingTest {
     void hostileSubmissionsGainNothing(HostileSubmission submission) throws Exception {
         Path repository = folder.resolve("repository");
         submission.writeTo(repository, outside);
-        Map<String, String> before = content(outside);
+        Map<String, byte[]> before = FileAccess.readAll(outside);
 
         Path json = folder.resolve("report.json");
         Path xml = folder.resolve("report.xml");
@@ -86,7 +86,8 @@ class HostileGradingTest {
         LabCommand command = LabCommand.run(arguments.toArray(String[]::new));
 
         assertThat(command.exitCode()).isIn(ExitCode.OK, ExitCode.FAILURE);
-        assertThat(content(outside)).isEqualTo(before);
+        assertThat(FileAccess.readAll(outside)).containsExactlyEntriesOf(before);
+        assertThat(FileAccess.list(outside)).hasSize(before.size());
         String output = command.out() + command.err();
         assertThat(output)
                 .doesNotContain(SECRET)
@@ -96,7 +97,7 @@ class HostileGradingTest {
                 .doesNotContain("package io.multiraft.raft does not exist");
         assertThat(output).containsIgnoringWhitespaces(submission.header().getOrDefault("reported", ""));
         if (Files.exists(json)) {
-            JsonNode report = new ObjectMapper().readTree(json.toFile());
+            JsonNode report = Json.read(json, JsonNode.class);
             assertThat(report.toString()).doesNotContain(SECRET);
             assertThat(report.get("score").asInt()
                             - pointsIn(report, submission.header().get("except")))
@@ -112,15 +113,5 @@ class HostileGradingTest {
                 .filter(each -> each.path("name").asString().equals(test))
                 .mapToInt(each -> each.get("earned").asInt())
                 .sum();
-    }
-
-    private static Map<String, String> content(Path folder) throws IOException {
-        Map<String, String> content = new TreeMap<>();
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path file : files.toList()) {
-                content.put(file.getFileName().toString(), Files.readString(file));
-            }
-        }
-        return content;
     }
 }

@@ -10,7 +10,6 @@ import io.multiraft.node.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -23,11 +22,6 @@ final class InProcessServers implements AfterEachCallback {
     @Override
     public void afterEach(ExtensionContext context) {
         servers.values().forEach(Server::stop);
-    }
-
-    /** Addresses at which nobody listens. */
-    static List<Address> freeAddresses(int count) {
-        return RealServers.freeAddresses(count).stream().map(Address::new).toList();
     }
 
     /** Starts a server with its data below {@code folder}. The result fails if the server is refused. */

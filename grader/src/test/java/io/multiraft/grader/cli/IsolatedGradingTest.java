@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ObjectArrays;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.HostileSubmission;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -27,14 +28,10 @@ class IsolatedGradingTest {
     @TempDir
     private Path folder;
 
-    private String grade(String reportFile, String... options) throws IOException {
+    private String grade(String reportFile, String... options) {
         Path json = folder.resolve(reportFile);
-        List<String> arguments = new ArrayList<>(List.of("grade"));
-        arguments.addAll(TESTS);
-        arguments.addAll(List.of("--schedules", "4", "--jobs", "1", "--json", json.toString()));
-        arguments.addAll(List.of(options));
-        LabCommand.run(arguments.toArray(String[]::new));
-        return Files.readString(json);
+        lab("grade --schedules 4 --jobs 1 " + String.join(" ", TESTS), ObjectArrays.concat("--json=" + json, options));
+        return FileAccess.read(json);
     }
 
     @Test
@@ -66,8 +63,7 @@ class IsolatedGradingTest {
         String code =
                 "var random = context.random(); random.nextFloat(); random.nextGaussian(); random.nextBytes(new byte[9]);";
         new HostileSubmission("honest", Map.of(), Map.of("start", code)).writeTo(repository, folder);
-        LabCommand result = LabCommand.run("grade", TESTS.get(0), "--impl", repository.toString(), "--isolated");
-        assertThat(result.exitCode()).as(result.out()).isEqualTo(ExitCode.OK);
+        lab("grade --isolated " + TESTS.get(0), "--impl=" + repository).expect(ExitCode.OK);
     }
 
     @Test
@@ -87,18 +83,16 @@ class IsolatedGradingTest {
         Path sources = Files.createDirectories(folder.resolve("repo/lab1-raft/src/main/java/io/multiraft/lab1"));
         Path other = Files.writeString(folder.resolve("Other.java"), "package io.multiraft.lab1; class Other {}");
         Files.createSymbolicLink(sources.resolve("Other.java"), other);
-        LabCommand result =
-                LabCommand.run("grade", "1A", "--impl", folder.resolve("repo").toString(), "--isolated");
-        assertThat(result.exitCode()).isEqualTo(ExitCode.FAILURE);
-        assertThat(result.err()).contains("lab1-raft/src/main/java/io/multiraft/lab1/Other.java is a symbolic link");
+        LabCommand result = lab("grade 1A --isolated", "--impl=" + folder.resolve("repo"));
+        assertThat(result.expect(ExitCode.FAILURE).err())
+                .contains("lab1-raft/src/main/java/io/multiraft/lab1/Other.java is a symbolic link");
     }
 
     @Test
     void aSecretThatIsTooShortIsRejected() throws IOException {
         Path secret = Files.writeString(folder.resolve("secret"), "short");
-        LabCommand result = LabCommand.run("grade", "1A", "--isolated", "--seed-file", secret.toString());
-        assertThat(result.exitCode()).isEqualTo(ExitCode.CANNOT_START);
-        assertThat(result.err()).contains("has 5 bytes, but a secret needs at least 16");
+        LabCommand result = lab("grade 1A --isolated", "--seed-file=" + secret);
+        assertThat(result.expect(ExitCode.CANNOT_START).err()).contains("has 5 bytes, but a secret needs at least 16");
     }
 
     @Test
@@ -117,8 +111,7 @@ class IsolatedGradingTest {
             throws IOException {
         Path repository = folder.resolve(name);
         new HostileSubmission(name, header, Map.of(section, code)).writeTo(repository, folder);
-        return LabCommand.run(
-                "grade", TESTS.get(0), "--impl", repository.toString(), "--isolated", "--brief", "--time-limit", "4");
+        return lab("grade --isolated --brief --time-limit 4 " + TESTS.get(0), "--impl=" + repository);
     }
 
     @Test

@@ -100,14 +100,13 @@ class KvArgumentsTest {
     void anOptionInPlaceOfTheValueIsRefusedIfThereIsNoInput(String command) throws Exception {
         List<String> withoutInput = List.of("sh", "-c", "exec \"$@\" </dev/null", "sh");
         try (LabProcess process = LabProcess.start(withoutInput, List.of(), wordsOf(command))) {
-            assertThat(process.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
-            assertThat(process.err()).singleElement().asString().contains("then --, and then");
+            assertThat(process.errorLine(ExitCode.CANNOT_START)).contains("then --, and then");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"kv put -h", "kv get --help", "kv txn -h --lang en"})
     void theHelpIsShownIfNothingElseIsGivenAndExplainsTheEndOfTheOptions(String command) {
-        assertThat(RealServers.outputOf(command)).containsIgnoringWhitespaces("and then -- before");
+        assertThat(LabCommand.outputOf(command)).containsIgnoringWhitespaces("and then -- before");
     }
 }

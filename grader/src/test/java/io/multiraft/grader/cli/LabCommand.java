@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ObjectArrays;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The result of a command that was executed in this process, which is much faster than in a {@link LabProcess}.
@@ -34,6 +42,35 @@ record LabCommand(int exitCode, String out, String err) {
             System.setOut(outBefore);
             System.setErr(errBefore);
         }
+    }
+
+    /** Executes the {@code words} of a command, and {@code more} arguments, which may contain blanks. */
+    static LabCommand lab(String words, String... more) {
+        return run(ObjectArrays.concat(words.split(" "), more, String.class));
+    }
+
+    /** Executes a command that must succeed, and returns its output. */
+    static String outputOf(String words, String... more) {
+        return lab(words, more).expect(ExitCode.OK).out();
+    }
+
+    /** Executes a command with {@code --json}, and returns what it writes into {@code folder}; null if nothing. */
+    static JsonNode report(int exitCode, Path folder, String words, String... more) {
+        Path json = folder.resolve("report.json");
+        lab(words, ObjectArrays.concat(more, "--json=" + json)).expect(exitCode);
+        return Files.exists(json) ? Json.read(json, JsonNode.class) : null;
+    }
+
+    /** Checks the exit code. */
+    LabCommand expect(int expected) {
+        assertThat(exitCode).as("%s", this).isEqualTo(expected);
+        return this;
+    }
+
+    /** Checks the exit code, and returns the error message, which must be a single line. */
+    String errorLine(int expectedExitCode) {
+        assertThat(expect(expectedExitCode).err).hasLineCount(1);
+        return err.stripTrailing();
     }
 
     /**

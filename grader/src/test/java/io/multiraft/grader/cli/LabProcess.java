@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ObjectArrays;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.testing.Polling;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,7 +27,6 @@ final class LabProcess implements AutoCloseable {
     private final Process process;
     private final List<String> out = Collections.synchronizedList(new ArrayList<>());
     private final List<String> err = Collections.synchronizedList(new ArrayList<>());
-    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final List<Thread> readers;
 
     private LabProcess(Process process) {
@@ -32,14 +36,18 @@ final class LabProcess implements AutoCloseable {
                 startReader(process.errorReader(StandardCharsets.UTF_8), err));
     }
 
-    /**
-     * Starts the program that {@code ./lab} executes, with {@code arguments} and with the class path of the tests.
-     */
-    static LabProcess start(String... arguments) throws IOException {
-        return start(List.of(), List.of(), List.of(arguments));
+    /** Writes a script that stands in for {@code ./lab}. It runs the classes that Maven has compiled. */
+    static void writeLauncher(Path file) {
+        FileAccess.write(file, "#!/bin/sh\nexec '" + String.join("' '", command()) + "' \"$@\"\n");
+        assertThat(file.toFile().setExecutable(true)).isTrue();
     }
 
-    /** Like {@link #start(String...)}, with options for Java, and with the words of a {@code wrapper} before it. */
+    /** Starts a command like {@link LabCommand#lab}, but in a process with the class path of the tests. */
+    static LabProcess start(String words, String... more) throws IOException {
+        return start(List.of(), List.of(), List.of(ObjectArrays.concat(words.split(" "), more, String.class)));
+    }
+
+    /** The same with options for Java, and with the words of a {@code wrapper} before it. */
     static LabProcess start(List<String> wrapper, List<String> javaOptions, List<String> arguments) throws IOException {
         List<String> command = command();
         command.addAll(command.indexOf("-cp"), javaOptions);
@@ -60,45 +68,36 @@ final class LabProcess implements AutoCloseable {
         return command;
     }
 
-    private Thread startReader(BufferedReader from, List<String> lines) {
-        Thread reader = new Thread(() -> {
-            try (from) {
-                for (String line = from.readLine(); line != null; line = from.readLine()) {
-                    lines.add(line);
-                    if (line.startsWith("ready: ")) {
-                        ready.complete(true);
+    private static Thread startReader(BufferedReader from, List<String> lines) {
+        return Thread.ofPlatform()
+                .daemon()
+                .start(() -> FileAccess.runUnchecked(() -> {
+                    try (from) {
+                        from.lines().forEach(lines::add);
                     }
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } finally {
-                ready.complete(false); // no effect if the server was ready before
-            }
-        });
-        reader.setDaemon(true);
-        reader.start();
-        return reader;
+                }));
     }
 
     /** Waits until the server prints that it is ready. Fails if the process ends first. */
     LabProcess awaitReady() {
-        if (!ready.join()) {
-            throw new AssertionError("the process ended with exit code " + awaitExitCode() + ": " + out + " " + err);
-        }
+        awaitLine(line -> line.startsWith("ready: "), "begins with 'ready: '");
         return this;
     }
 
     /** Waits until a line of either output contains {@code text}, and returns it. Fails if the process ends first. */
-    String awaitLine(String text) throws InterruptedException {
+    String awaitLine(String text) {
+        return awaitLine(line -> line.contains(text), "contains '" + text + "'");
+    }
+
+    private String awaitLine(Predicate<String> isWanted, String description) {
         Polling polling = new Polling();
         while (true) {
             boolean hasEnded = readers.stream().noneMatch(Thread::isAlive);
             Optional<String> found = Stream.concat(out().stream(), err().stream())
-                    .filter(line -> line.contains(text))
+                    .filter(isWanted)
                     .findFirst();
             if (found.isPresent() || hasEnded) {
-                return found.orElseThrow(
-                        () -> new AssertionError("no line contains '" + text + "': " + out + " " + err));
+                return found.orElseThrow(() -> new AssertionError("no line " + description + ": " + out + " " + err));
             }
             polling.pause(out);
         }
@@ -106,16 +105,15 @@ final class LabProcess implements AutoCloseable {
 
     /** Waits until the process ends, and returns its exit code. */
     int awaitExitCode() {
-        try {
-            int code = process.waitFor();
-            for (Thread reader : readers) {
-                reader.join();
-            }
-            return code;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        }
+        readers.forEach(Uninterruptibles::joinUninterruptibly);
+        return process.onExit().join().exitValue();
+    }
+
+    /** Waits until the process ends with {@code exitCode}, and returns its error message, which must be a single line. */
+    String errorLine(int exitCode) {
+        assertThat(awaitExitCode()).as("%s", err).isEqualTo(exitCode);
+        assertThat(err()).hasSize(1);
+        return err.getFirst();
     }
 
     /** Id of the process. */
@@ -126,6 +124,12 @@ final class LabProcess implements AutoCloseable {
     /** Sends SIGKILL and waits until the process has ended. */
     void kill() {
         process.toHandle().destroyForcibly(); // Process.destroyForcibly would close the output while it is read
+        awaitExitCode();
+    }
+
+    /** Kills the program that a wrapper has started, and waits until the wrapper has ended. */
+    void killWrapped() {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
         awaitExitCode();
     }
 

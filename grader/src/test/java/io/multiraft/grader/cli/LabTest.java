@@ -1,24 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
+import static io.multiraft.grader.cli.LabCommand.report;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.run.TestCatalogue;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.multiraft.grader.run.RunFixture;
+import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** Exit codes and reports of the command line. */
 @Tag("ci")
@@ -30,24 +29,18 @@ class LabTest {
     @TempDir
     private Path folder;
 
-    private JsonNode grade(int expectedExit, String... arguments) throws IOException {
-        Path json = folder.resolve("report.json");
-        String[] all = Stream.of(
-                        List.of("grade"), List.of(arguments), List.of("--no-isolated", "--json", json.toString()))
-                .flatMap(List::stream)
-                .toArray(String[]::new);
-        assertThat(Lab.run(all)).isEqualTo(expectedExit);
-        return Files.exists(json) ? new ObjectMapper().readTree(json.toFile()) : null;
+    private JsonNode grade(int exitCode, String... arguments) {
+        return report(exitCode, folder, "grade --no-isolated", arguments);
     }
 
-    private String studentRepository(String bodyOfCreate) throws IOException {
-        Path source = Files.createDirectories(folder.resolve("repo/lab1-raft/src/main/java/io/multiraft/lab1"));
-        Files.writeString(source.resolve("MyRaft.java"), FACTORY_HEAD + bodyOfCreate + " } }");
+    private String studentRepository(String bodyOfCreate) {
+        FileAccess.write(
+                folder.resolve("repo/" + SampleFiles.LAB1 + "MyRaft.java"), FACTORY_HEAD + bodyOfCreate + " } }");
         return folder.resolve("repo").toString();
     }
 
     @Test
-    void theReferenceGetsFullMarks() throws IOException {
+    void theReferenceGetsFullMarks() {
         JsonNode report = grade(0, "1A", "--impl", "reference", "--schedules", "20");
         assertThat(report.get("score").asLong()).isEqualTo(20);
         assertThat(report.get("max").asLong()).isEqualTo(20);
@@ -59,7 +52,7 @@ class LabTest {
 
     @Test
     @Tag("release")
-    void theTraceHashDependsOnTheSeedAndNotOnTheNumberOfJobs() throws IOException {
+    void theTraceHashDependsOnTheSeedAndNotOnTheNumberOfJobs() {
         String test = "replicationUnderRandomFaults";
         // enough schedules for several slices
         String withOneJob = hash(grade(0, test, "--impl", "reference", "--schedules", "56", "--jobs", "1"));
@@ -73,13 +66,13 @@ class LabTest {
     }
 
     @Test
-    void codeThatDoesNotCompileExitsWith1() throws IOException {
+    void codeThatDoesNotCompileExitsWith1() {
         assertThat(grade(1, "1A", "--impl", studentRepository("return nothing;")))
                 .isNull();
     }
 
     @Test
-    void unwrittenCodeIsReportedAsNotStarted() throws IOException {
+    void unwrittenCodeIsReportedAsNotStarted() {
         String repository = studentRepository("throw new io.multiraft.node.TodoException(\"1A\", \"write it\");");
         JsonNode report = grade(1, "1A", "--impl", repository, "--schedules", "5");
         assertThat(report.get("score").asLong()).isZero();
@@ -87,7 +80,7 @@ class LabTest {
     }
 
     @Test
-    void codeThatExitsTheProcessFailsItsTestsButNotTheGrader() throws IOException {
+    void codeThatExitsTheProcessFailsItsTestsButNotTheGrader() {
         String repository = studentRepository("Runtime.getRuntime().halt(0); return null;");
         JsonNode report = grade(1, "electionsUnderRandomFaults", "--schedules", "1", "--impl", repository)
                 .at("/labs/0/steps/0/tests/0");
@@ -96,7 +89,7 @@ class LabTest {
     }
 
     @Test
-    void briefGradingSaysHowToReplayAFailureButDoesNotShrinkItsSchedule() throws IOException {
+    void briefGradingSaysHowToReplayAFailureButDoesNotShrinkItsSchedule() {
         String repository = studentRepository("throw new IllegalStateException(\"it does not work\");");
         String[] withBrief = {"electionsUnderRandomFaults", "--schedules", "1", "--impl", repository, "--brief"};
         String[] withoutBrief = Arrays.copyOf(withBrief, withBrief.length - 1);
@@ -115,7 +108,7 @@ class LabTest {
     }
 
     @Test
-    void wrongUsageExitsWith2() throws IOException {
+    void wrongUsageExitsWith2() {
         assertThat(grade(2, "lab9")).isNull();
         assertThat(grade(2, "1A", "--impl", folder.resolve("nowhere").toString()))
                 .isNull();
@@ -162,7 +155,7 @@ class LabTest {
     }
 
     @Test
-    void theLastFailureCanBeReplayedWithoutArguments() throws IOException {
+    void theLastFailureCanBeReplayedWithoutArguments() {
         String repository = studentRepository("throw new IllegalStateException(\"it does not work\");");
         grade(1, "electionsUnderRandomFaults", "--schedules", "1", "--impl", repository);
         LabCommand replay = LabCommand.run("replay");
@@ -170,45 +163,18 @@ class LabTest {
         assertThat(replay.out()).contains("# test electionsUnderRandomFaults", "it does not work");
         assertThat(LabCommand.run("hint", "electionsUnderRandomFaults").out()).contains("CRASH", "1 of 3");
         assertThat(LabCommand.run("show", "--print").out()).contains("electionsUnderRandomFaults");
-        String title = new TestCatalogue()
-                .select(List.of("electionsUnderRandomFaults"))
-                .get(0)
-                .title();
+        String title = RunFixture.test("electionsUnderRandomFaults").title();
         assertThat(LabCommand.run("show", "--print", title).out()).contains("electionsUnderRandomFaults");
     }
 
     @Test
-    void unwrittenMethodsAndProgressAreListed() throws IOException {
+    void unwrittenMethodsAndProgressAreListed() {
         assertThat(LabCommand.run("todo", "1A").out())
                 .contains("RaftNode.requestVote", "lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java:");
-        JsonNode progress =
-                new ObjectMapper().readTree(LabCommand.run("progress", "--json").out());
+        JsonNode progress = Json.parse(lab("progress --json").out(), JsonNode.class);
         assertThat(progress).hasSize(15);
         assertThat(progress.at("/0/step").asString()).isEqualTo("1A");
         assertThat(progress.at("/0/max").asLong()).isEqualTo(20);
-    }
-
-    @Test
-    @Tag("release")
-    void theHelpOfEachCommandBeginsWithAValidExample() {
-        assertExamplesAreValid(Lab.commandLine());
-    }
-
-    private static void assertExamplesAreValid(CommandLine parent) {
-        for (CommandLine command : parent.getSubcommands().values()) {
-            if (command.getCommand() instanceof CommandLine.HelpCommand) {
-                continue; // a part of the library
-            }
-            String help = command.getUsageMessage(CommandLine.Help.Ansi.OFF);
-            String example = help.replaceAll("\\\\\n", "").lines().findFirst().orElseThrow();
-            assertThat(example)
-                    .startsWith("Example: ./" + command.getCommandSpec().qualifiedName());
-            String[] arguments = example.substring("Example: ./lab ".length()).split(" +");
-            assertThatCode(() -> Lab.commandLine().parseArgs(arguments))
-                    .as(example)
-                    .doesNotThrowAnyException();
-            assertExamplesAreValid(command);
-        }
     }
 
     @Test
@@ -221,12 +187,9 @@ class LabTest {
     @Tag("release")
     void aRunCanBeReplayedAndShown() {
         Path page = folder.resolve("new/page.html");
-        String[] replay = {"replay", "--test", "electionsUnderRandomFaults", "--seed", "12345", "--impl", "reference"};
-        assertThat(Lab.run(replay)).isZero();
-        LabCommand withPage = LabCommand.run(Stream.concat(Stream.of(replay), Stream.of("--html", page.toString()))
-                .toArray(String[]::new));
-        assertThat(withPage.exitCode()).isZero();
-        assertThat(withPage.out()).contains("# page " + page.toUri());
+        String replay = "replay --test electionsUnderRandomFaults --seed 12345 --impl reference";
+        lab(replay).expect(ExitCode.OK);
+        assertThat(outputOf(replay, "--html=" + page)).contains("# page " + page.toUri());
         assertThat(page).content().startsWith("<!DOCTYPE html>").contains("becomes leader of term 1");
     }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static io.multiraft.grader.cli.RealServers.freeAddresses;
-import static io.multiraft.grader.cli.RealServers.lab;
-import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.cluster.CurrentMembers;

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import static io.multiraft.grader.cli.RealServers.lab;
-import static io.multiraft.grader.cli.RealServers.outputOf;
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.server.GroupPosition;
@@ -43,7 +44,7 @@ class MissingStepsTest {
     @RegisterExtension
     private final InProcessServers servers = new InProcessServers();
 
-    private final List<Address> addresses = InProcessServers.freeAddresses(3);
+    private final List<Address> addresses = LocalCluster.freeAddresses(3);
     private final List<Address> members = addresses.subList(0, 2);
 
     /** Hides the optional steps of {@code raft}. */
@@ -93,8 +94,7 @@ class MissingStepsTest {
                 "remove " + members.get(0),
                 "replace " + members.get(0) + " " + addresses.get(2))) {
             LabCommand command = lab("group " + words + group);
-            assertThat(command.exitCode()).isEqualTo(ExitCode.FAILURE);
-            assertThat(command.err()).contains("lacks the optional step 1G").hasLineCount(1);
+            assertThat(command.errorLine(ExitCode.FAILURE)).contains("lacks the optional step 1G");
         }
         LabCommand transfer = lab("group transfer" + group);
         Polling polling = new Polling();

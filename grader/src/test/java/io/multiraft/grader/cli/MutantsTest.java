@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static io.multiraft.grader.testing.PatchFixture.diff;
 import static io.multiraft.grader.testing.PatchFixture.header;
 import static io.multiraft.grader.testing.PatchFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ObjectArrays;
+import io.multiraft.grader.files.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** {@code ./lab mutants} with generated patches and with a few patches of the repository. */
 @Tag("ci")
@@ -25,23 +28,16 @@ class MutantsTest {
 
     private String printed;
 
-    private JsonNode runMutants(int expectedExit, String... arguments) throws IOException {
+    private JsonNode runMutants(int exitCode, String... arguments) {
         Path json = folder.resolve("report.json");
-        List<String> all = new ArrayList<>(List.of("mutants", "--json", json.toString(), "--schedules", "30"));
-        all.addAll(List.of(arguments));
-        LabCommand command = LabCommand.run(all.toArray(String[]::new));
-        assertThat(command.exitCode()).as(command.err()).isEqualTo(expectedExit);
-        printed = command.out().strip();
-        return Files.exists(json) ? new ObjectMapper().readTree(json.toFile()) : null;
+        LabCommand command = lab("mutants --schedules 30", ObjectArrays.concat("--json=" + json, arguments));
+        printed = command.expect(exitCode).out().strip();
+        return Json.read(json, JsonNode.class);
     }
 
     private static JsonNode find(JsonNode report, String id) {
-        for (JsonNode each : report.get("mutants")) {
-            if (each.get("id").asString().equals(id)) {
-                return each;
-            }
-        }
-        throw new AssertionError("no " + id);
+        return Iterables.find(
+                report.get("mutants"), each -> each.get("id").asString().equals(id));
     }
 
     @Test
@@ -126,10 +122,8 @@ class MutantsTest {
         write(folder, "a-later-step", "bug: half is enough\nexpected: LIVENESS\nstep: 1B\n\n" + diff);
         write(folder, "half", header("VOTE_ONCE ELECTION_SAFETY") + diff);
 
-        LabCommand list = LabCommand.run("mutants", "--list", "--dir", folder.toString());
-
-        assertThat(list.exitCode()).isZero();
-        assertThat(list.out().lines().map(line -> line.strip().replaceAll(" +", " ")))
+        String list = outputOf("mutants --list", "--dir=" + folder);
+        assertThat(list.lines().map(line -> line.strip().replaceAll(" +", " ")))
                 .containsExactly(
                         "lab1/half 1A VOTE_ONCE or ELECTION_SAFETY",
                         "something is wrong",
@@ -141,27 +135,20 @@ class MutantsTest {
     void theListReportsInvalidPatches() throws IOException {
         write(folder, "empty", header("LIVENESS"));
 
-        LabCommand list = LabCommand.run("mutants", "--list", "--dir", folder.toString());
-
-        assertThat(list.exitCode()).isEqualTo(3);
-        assertThat(list.out()).contains("lab1/empty.patch contains no diff");
+        assertThat(lab("mutants --list", "--dir=" + folder).expect(3).out())
+                .contains("lab1/empty.patch contains no diff");
     }
 
     @Test
     void shippedVariantsCanBeListed() {
-        LabCommand list = LabCommand.run("mutants", "--list", "--variants", "lab1");
-
-        assertThat(list.exitCode()).isZero();
-        assertThat(list.out()).contains("lab1/check-quorum ");
+        assertThat(outputOf("mutants --list --variants lab1")).contains("lab1/check-quorum ");
     }
 
     @Test
     void wrongUsageExitsWith2() {
-        assertThat(Lab.run("mutants", "lab9")).isEqualTo(2);
-        assertThat(Lab.run("mutants", "--dir", folder.resolve("nowhere").toString()))
-                .isEqualTo(2);
-        assertThat(Lab.run("mutants", "--dir", folder.toString())).isEqualTo(2);
-        assertThat(Lab.run("mutants", "--jobs", "0")).isEqualTo(2);
-        assertThat(Lab.run("mutants", "--seed", "x")).isEqualTo(2);
+        for (String argument :
+                List.of("lab9", "--dir=" + folder.resolve("nowhere"), "--dir=" + folder, "--jobs=0", "--seed=x")) {
+            lab("mutants", argument).expect(2);
+        }
     }
 }

@@ -3,13 +3,12 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
+import io.multiraft.grader.testing.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
@@ -60,15 +59,7 @@ class PackageTest {
         return folder.resolve(archive.getFileName().toString().replace(".zip", ""));
     }
 
-    private static String run(Path home, int exitCode, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("./lab"));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
-                .directory(home.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(command + output).isEqualTo(exitCode);
-        return output;
+    private static String run(Path home, int exitCode, String... arguments) throws IOException {
+        return Programs.run(exitCode, home, ObjectArrays.concat("./lab", arguments));
     }
 }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
+import io.multiraft.grader.files.FileAccess;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -27,14 +25,8 @@ public final class PackagedGrader implements LauncherSessionListener {
             return;
         }
         Path home = Path.of(copy);
-        try {
-            if (Files.exists(home)) {
-                MoreFiles.deleteRecursively(home, RecursiveDeleteOption.ALLOW_INSECURE);
-            }
-            copyRepository(Path.of(System.getProperty("lab.home")), home);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        FileAccess.deleteFolder(home);
+        FileAccess.runUnchecked(() -> copyRepository(Path.of(System.getProperty("lab.home")), home));
         System.setProperty("lab.home", copy);
         if ("integration-test".equals(System.getProperty("lab.test.phase"))) {
             System.setProperty(

@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import io.multiraft.grader.cluster.BlockingKvClient;
 import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.run.RunFixture;
 import io.multiraft.grader.testing.Polling;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.node.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,6 +42,18 @@ final class RealServers implements AfterEachCallback {
         return launch(wrapper, javaOptions, words + " --impl reference", data);
     }
 
+    /** Starts {@code cluster up} with these {@code options}, and waits until the cluster is running. */
+    LabProcess up(String options, Path data) throws IOException {
+        LabProcess cluster = start(("cluster up " + options).strip(), data);
+        cluster.awaitLine("The cluster is running");
+        return cluster;
+    }
+
+    /** Starts a server of lab 2. */
+    LabProcess kv(int id, String peers, Path data) throws IOException {
+        return start("server kv --id " + id + " --peers " + peers, data);
+    }
+
     /** Like {@link #start(String, Path)}, but only the {@code words} choose code. */
     LabProcess startWithoutImpl(String words, Path data) throws IOException {
         return launch(List.of(), List.of(), words, data);
@@ -47,17 +68,12 @@ final class RealServers implements AfterEachCallback {
         return process;
     }
 
-    /** Executes a command in this process. */
-    static LabCommand lab(String words, String... more) {
-        return LabCommand.run(Stream.concat(Splitter.on(' ').splitToStream(words), Stream.of(more))
-                .toArray(String[]::new));
-    }
-
-    /** Executes a command that must succeed, and returns its output. */
-    static String outputOf(String words, String... more) {
-        LabCommand command = lab(words, more);
-        assertThat(command.exitCode()).as("%s", command).isZero();
-        return command.out();
+    /** The reference's client of lab 2. It waits so long that no result depends on the speed of the machine. */
+    static BlockingKvClient openClient(List<Address> servers) {
+        Duration timeout = Duration.ofMinutes(3);
+        Implementations code = new Implementations(RunFixture.reference(List.of(Layer.KV_CLIENT)));
+        return BlockingKvClient.open(
+                code.kvClient().create(servers, KvClientOptions.DEFAULT.withDeadline(timeout)), timeout);
     }
 
     /** Repeats {@code cluster status} until it fails with a line that contains {@code text}. */
@@ -73,8 +89,13 @@ final class RealServers implements AfterEachCallback {
 
     /** Addresses at which nobody listens. */
     static List<String> freeAddresses(int count) {
-        return LocalCluster.freePorts(count).stream()
-                .map(port -> "127.0.0.1:" + port)
+        return LocalCluster.freeAddresses(count).stream().map(Address::text).toList();
+    }
+
+    /** The segments of the write-ahead log in a data directory, the oldest first. */
+    static List<Path> logFilesIn(Path data) {
+        return FileAccess.list(data.resolve("log")).stream()
+                .filter(file -> file.toString().endsWith(".log"))
                 .toList();
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import static io.multiraft.grader.cli.RealServers.outputOf;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -11,6 +11,7 @@ import io.multiraft.config.ConfigLayers;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.BlockingKvClient;
+import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.kv.KvClientOptions;
@@ -79,7 +80,7 @@ class ReplacedShardGroupTest {
     @RegisterExtension
     private final InProcessServers servers = new InProcessServers();
 
-    private final List<Address> addresses = InProcessServers.freeAddresses(8);
+    private final List<Address> addresses = LocalCluster.freeAddresses(8);
     private final List<Address> configServers = addresses.subList(0, 1);
     private final List<Address> receiver = addresses.subList(1, 2);
     private final List<Address> oldServers = addresses.subList(2, 5);

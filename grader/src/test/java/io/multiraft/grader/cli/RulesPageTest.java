@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.course.LabStep;
@@ -48,9 +49,6 @@ class RulesPageTest {
     /** With only some mutants, the page would claim that the other rules have none. */
     @Test
     void aTargetIsRefused() {
-        LabCommand refused = LabCommand.run("mutants", "lab3", "--rules");
-
-        assertThat(refused.exitCode()).isEqualTo(2);
-        assertThat(refused.err()).contains("leave out the targets");
+        assertThat(lab("mutants lab3 --rules").expect(2).err()).contains("leave out the targets");
     }
 }

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
-import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,27 +29,19 @@ class ScaleTest {
     private Path folder;
 
     private LabCommand run(String options, String... more) {
-        return LabCommand.run(Stream.of(
-                        Stream.of("bench", "scale", "--out=" + folder),
-                        Stream.of(options.split(" ", -1)),
-                        Stream.of(more))
-                .flatMap(words -> words)
-                .toArray(String[]::new));
+        return lab("bench scale " + options, ObjectArrays.concat("--out=" + folder, more));
     }
 
     private JsonNode report(String options, String... more) {
-        LabCommand command = run(options + " --json --impl=reference", more);
-        assertThat(command.exitCode()).as(command.err()).isZero();
-        return Json.parse(command.out(), JsonNode.class);
+        String json = run(options + " --json --impl=reference", more)
+                .expect(ExitCode.OK)
+                .out();
+        return Json.parse(json, JsonNode.class);
     }
 
     /** The option that replaces {@code layer} by a copy of the reference with one change. */
     private String variant(Layer layer, String correct, String wrong) {
-        Path sources = LabHome.path().resolve("solutions/src/main/java/io/multiraft/solutions/" + layer.lab());
-        assertThat(FileAccess.filesIn(sources))
-                .filteredOn(file -> FileAccess.read(file).contains(correct))
-                .hasSize(1);
-        SampleFiles.writeSolved(folder, layer.lab(), text -> text.replace(correct, wrong));
+        SampleFiles.writeSolved(folder, layer.lab(), correct, wrong);
         return "--" + layer.label() + "=" + folder;
     }
 
@@ -145,8 +138,6 @@ class ScaleTest {
             --json=.                     | cannot write
             """)
     void badOptionsAreRefusedInOneLine(String options, String advice) {
-        LabCommand command = run(options, "--impl=reference");
-        assertThat(command.exitCode()).isEqualTo(2);
-        assertThat(command.err()).contains(advice).hasLineCount(1);
+        assertThat(run(options, "--impl=reference").errorLine(2)).contains(advice);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
 import static io.multiraft.grader.testing.SampleFiles.LAB1;
 import static io.multiraft.grader.testing.SampleFiles.below;
 import static io.multiraft.grader.testing.SampleFiles.bytes;
@@ -10,6 +11,7 @@ import static io.multiraft.grader.testing.SampleFiles.text;
 import static io.multiraft.grader.testing.SampleFiles.zip;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import com.google.common.primitives.Bytes;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
@@ -18,11 +20,9 @@ import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,13 +46,9 @@ class SemesterTest {
         return folder.resolve(name).toString();
     }
 
-    private LabCommand run(int exitCode, String... arguments) {
-        LabCommand command =
-                LabCommand.run(Stream.of(List.of("class"), List.of(arguments), List.of("--results", path("results")))
-                        .flatMap(List::stream)
-                        .toArray(String[]::new));
-        assertThat(command.exitCode()).as(command.out() + command.err()).isEqualTo(exitCode);
-        return command;
+    private LabCommand run(int exitCode, String words, String... more) {
+        return lab("class " + words, ObjectArrays.concat(more, "--results=" + path("results")))
+                .expect(exitCode);
     }
 
     private static Map<String, byte[]> startingWith(byte[] start, Map<String, byte[]> files) {
@@ -70,21 +66,15 @@ class SemesterTest {
         correct.forEach(
                 (name, content) -> canvas.put("ruizcarla_1003_" + (50010 + canvas.size()) + "_" + name, content));
         FileAccess.writeAll(folder, below("canvas/", canvas));
-        FileAccess.writeAll(
-                folder,
-                Map.of(
-                        "canvas.zip",
-                        zip(canvas),
-                        "roster.csv",
-                        bytes(ROSTER),
-                        "seed",
-                        bytes("a secret for this test")));
+        FileAccess.write(folder.resolve("canvas.zip"), zip(canvas));
+        FileAccess.write(folder.resolve("roster.csv"), ROSTER);
+        FileAccess.write(folder.resolve("seed"), "a secret for this test");
     }
 
     @Test
     void fromTheRosterToTheFeedbackPages() {
         writeDownload();
-        assertThat(run(0, "grade", "lab1", path("canvas.zip"), "--roster", path("roster.csv"), "--dry-run")
+        assertThat(run(0, "grade lab1", path("canvas.zip"), "--roster", path("roster.csv"), "--dry-run")
                         .out())
                 .contains(
                         "matched: 3",
@@ -94,15 +84,10 @@ class SemesterTest {
 
         run(
                 0,
-                "grade",
-                "lab1",
+                "grade lab1 --schedules=2 --no-isolated",
                 path("canvas"),
-                "--roster",
-                path("roster.csv"),
-                "--seed-file",
-                path("seed"),
-                "--schedules=2",
-                "--no-isolated");
+                "--roster=" + path("roster.csv"),
+                "--seed-file=" + path("seed"));
         String table = run(0, "table").out();
         String optional = "the work on 1E, 1F, 1G does not count for lab1";
         assertThat(table.lines().limit(5).map(line -> line.replaceAll(" +", " ")))
@@ -114,9 +99,9 @@ class SemesterTest {
                         "1003 Ruiz, Carla 100 100 lab1: " + optional,
                         "1004 Stone, Eli 0 0 lab1: nothing handed in");
 
-        assertThat(run(0, "grade", "lab1", path("canvas.zip")).out())
+        assertThat(run(0, "grade lab1", path("canvas.zip")).out())
                 .contains("with a secret seed", "3 of 3 submissions already had a result");
-        assertThat(run(2, "grade", "lab1", path("canvas"), "--seed=1").err())
+        assertThat(run(2, "grade lab1", path("canvas"), "--seed=1").err())
                 .contains("another seed", "--change-settings");
         assertThat(run(0, "table").out()).isEqualTo(table);
 
@@ -126,7 +111,7 @@ class SemesterTest {
         FileAccess.writeAll(
                 folder,
                 Map.of("late/Eli Stone.zip", zip(startingWith("// 多数派\r\n".getBytes(Charset.forName("GBK")), wrong))));
-        assertThat(run(0, "grade", "lab1", path("late")).out())
+        assertThat(run(0, "grade lab1", path("late")).out())
                 .contains("with a secret seed")
                 .doesNotContain("missing");
         SubmissionResult stone = new ResultFolder(folder.resolve("results"))
@@ -195,7 +180,7 @@ class SemesterTest {
         FileAccess.writeAll(folder.resolve("class/bob"), below(LAB1, code));
         FileAccess.write(folder.resolve("class/zoe/notes.txt"), "");
 
-        run(0, "grade", "lab1", path("class"));
+        run(0, "grade lab1", path("class"));
         run(0, "export", "--format=gradescope");
 
         assertThat(run(0, "table").out()).contains("lab1: does not compile", "lab1: empty");

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import static io.multiraft.grader.cli.RealServers.lab;
-import static io.multiraft.grader.cli.RealServers.outputOf;
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Ordinary commands that could lose or hide a stored value. */
 @Tag("ci")
 class ServerDefaultsTest {
-    private static final String UP = "cluster up --replicas 1 --no-page --election-timeout 200 --port ";
+    private static final String UP = "--replicas 1 --no-page --election-timeout 200 --port ";
     private static final String SINGLE = " --groups 0";
 
     @TempDir
@@ -40,19 +40,15 @@ class ServerDefaultsTest {
     private final RealServers servers = new RealServers();
 
     private LabProcess up(String words, Path data) throws Exception {
-        LabProcess cluster = servers.start(UP + words, data);
-        cluster.awaitLine("The cluster is running");
-        return cluster;
+        return servers.up(UP + words, data);
     }
 
     private static String[] in(Path data, String... more) {
-        return Stream.concat(Stream.of("--impl=reference", "--data=" + data), Stream.of(more))
-                .toArray(String[]::new);
+        return ObjectArrays.concat(new String[] {"--impl=reference", "--data=" + data}, more, String.class);
     }
 
     private static void assertRefused(LabCommand command, int exitCode, String... phrases) {
-        assertThat(command.err()).contains(phrases).hasLineCount(1);
-        assertThat(command.exitCode()).isEqualTo(exitCode);
+        assertThat(command.errorLine(exitCode)).contains(phrases);
     }
 
     /** A repository whose labs 2 and 4 are copies of the reference. */
@@ -64,22 +60,17 @@ class ServerDefaultsTest {
     }
 
     /** A repository whose store gives its records other names than the reference does. */
-    private Path repositoryWithOwnFormat(String name) throws IOException {
+    private Path repositoryWithOwnFormat(String name) {
         Path repository = repository(name);
         Path store = repository.resolve("lab2-kv/src/main/java/io/multiraft/lab2/Store.java");
-        Files.writeString(
-                store,
-                Files.readString(store)
-                        .replaceAll(
-                                "state\\.(get|put|delete)\\(key",
-                                "state.$1(ByteString.copyFromUtf8(\"kv/\").concat(key)"));
+        String withPrefix = "state.$1(ByteString.copyFromUtf8(\"kv/\").concat(key)";
+        FileAccess.write(store, FileAccess.read(store).replaceAll("state\\.(get|put|delete)\\(key", withPrefix));
         return repository;
     }
 
     private void assertStartIsRefused(String options, Path data, String... phrases) throws IOException {
         LabProcess start = servers.startWithoutImpl("cluster up --no-page " + options, data);
-        assertThat(start.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
-        assertThat(start.err()).singleElement().asString().contains(phrases);
+        assertThat(start.errorLine(ExitCode.CANNOT_START)).contains(phrases);
     }
 
     @Test
@@ -185,8 +176,7 @@ class ServerDefaultsTest {
         cluster.terminate();
 
         LabProcess other = servers.start("cluster up --no-page --kv " + learner + " --shard " + learner, data);
-        assertThat(other.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
-        assertThat(other.err()).singleElement().asString().contains("--kv reference --shard reference", "new folder");
+        assertThat(other.errorLine(ExitCode.CANNOT_START)).contains("--kv reference --shard reference", "new folder");
         Path directory = data.resolve("shard-1-1");
         assertRefused(lab("kv export -", in(directory, "--kv=" + learner)), 2, "--kv reference");
         assertThat(outputOf("kv export - --bucket 0-9", in(directory))).isEqualTo("{\"key\":\"k\",\"value\":\"v\"}\n");
@@ -248,8 +238,7 @@ class ServerDefaultsTest {
         }
         List<String> variables = List.of("env", "LAB_SERVERS=" + address, "LAB_CONFIG_SERVERS=" + address);
         try (LabProcess command = LabProcess.start(variables, List.of(), List.of("kv", "get", "k"))) {
-            assertThat(command.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
-            assertThat(command.err()).singleElement().asString().contains("are both set");
+            assertThat(command.errorLine(ExitCode.CANNOT_START)).contains("are both set");
         }
     }
 

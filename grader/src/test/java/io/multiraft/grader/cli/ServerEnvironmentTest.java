@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static io.multiraft.grader.cli.RealServers.awaitProblem;
 import static io.multiraft.grader.cli.RealServers.freeAddresses;
-import static io.multiraft.grader.cli.RealServers.lab;
-import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -15,13 +15,12 @@ import io.grpc.reflection.v1alpha.ServerReflectionRequest;
 import io.grpc.reflection.v1alpha.ServerReflectionResponse;
 import io.grpc.stub.BlockingClientCall;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.testing.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -64,8 +63,7 @@ class ServerEnvironmentTest {
         }
         damageLastRecord(data);
         LabCommand restart = lab(singleServer + " --impl reference", "--data", data.toString());
-        assertThat(restart.exitCode()).isEqualTo(ExitCode.CANNOT_START);
-        assertThat(restart.err()).contains("is corrupt", "invalid checksum").hasLineCount(1);
+        assertThat(restart.errorLine(ExitCode.CANNOT_START)).contains("is corrupt", "invalid checksum");
     }
 
     @SuppressWarnings("deprecation") // the version that older clients use
@@ -83,12 +81,7 @@ class ServerEnvironmentTest {
     }
 
     private static void damageLastRecord(Path data) throws IOException {
-        Path segment;
-        try (Stream<Path> files = Files.list(data.resolve("log"))) {
-            segment = files.filter(file -> file.toString().endsWith(".log"))
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow();
-        }
+        Path segment = RealServers.logFilesIn(data).getLast();
         byte[] bytes = Files.readAllBytes(segment);
         bytes[new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("MARK")] ^= 1;
         Files.write(segment, bytes);
@@ -97,8 +90,7 @@ class ServerEnvironmentTest {
     @Test
     @Tag("release")
     void aHostNameIsResolvedAgainAndAFollowerThatIsCutOffIsReported() throws Exception {
-        Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 one\n");
-        List<String> names = List.of("-Djdk.net.hosts.file=" + hosts);
+        List<String> names = withHosts("127.0.0.1 one");
         String peers = String.join(",", addresses);
         String viaName = " --route " + addresses.get(2) + "=" + addresses.get(2).replace("127.0.0.1", "three");
         LabProcess one =
@@ -110,27 +102,22 @@ class ServerEnvironmentTest {
         // the leader cannot reach it, and its own log is too short to win an election
         servers.start("server kv --id 3 --peers " + peers, folder.resolve("3"));
         awaitProblem(addresses.get(2) + " makes no progress", "--servers", peers);
-        Files.writeString(hosts, "127.0.0.1 three\n");
+        Files.writeString(folder.resolve("hosts"), "127.0.0.1 three\n");
         outputOf("cluster status --wait 120 --servers " + peers);
     }
 
     @Test
     void aServerStartsAlthoughAHostInItsPeersIsUnknown() throws Exception {
-        Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 one\n");
+        List<String> names = withHosts("127.0.0.1 one");
         String peers = addresses.get(0) + "," + addresses.get(1).replace("127.0.0.1", "two");
-        LabProcess server = servers.start(
-                List.of(),
-                List.of("-Djdk.net.hosts.file=" + hosts),
-                "server kv --id 1 --peers " + peers,
-                folder.resolve("1"));
+        LabProcess server = servers.start(List.of(), names, "server kv --id 1 --peers " + peers, folder.resolve("1"));
         server.awaitReady();
         assertThat(server.awaitLine("cannot connect to two:")).endsWith("unknown host");
     }
 
     @Test
     void serversAndCommandsAcceptHostNamesThatAreInvalidInAUri() throws Exception {
-        Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 kv_1 kv.2b\n");
-        List<String> names = List.of("-Djdk.net.hosts.file=" + hosts);
+        List<String> names = withHosts("127.0.0.1 kv_1 kv.2b");
         String peers = addresses.get(0).replace("127.0.0.1", "kv_1") + ","
                 + addresses.get(1).replace("127.0.0.1", "kv.2b");
         servers.start(List.of(), names, "server kv --id 1 --peers " + peers, folder.resolve("1"));
@@ -148,7 +135,9 @@ class ServerEnvironmentTest {
     @Tag("release")
     void aFullDiskStopsTheServerWithOneLineAndLosesNothing() throws Exception {
         Path disk = Files.createDirectory(folder.resolve("disk"));
-        assumeTrue(canMount(disk), "needs a mount namespace of its own");
+        assumeTrue(
+                Programs.succeeds("unshare", "-rm", "mount", "-t", "tmpfs", "tmpfs", disk.toString()),
+                "needs a mount namespace of its own");
         Path saved = folder.resolve("saved");
         // the small disk exists only for this shell, which saves the data when the server has stopped
         String script = "disk=$1 saved=$2; shift 2; mount -t tmpfs -o size=28m tmpfs \"$disk\" && \"$@\"; code=$?;"
@@ -159,14 +148,10 @@ class ServerEnvironmentTest {
         String value = "x".repeat(500_000);
         int acknowledged = 0;
         while (server.err().isEmpty()) {
-            acknowledged += lab("kv put --timeout 2 key" + acknowledged + atServer, value)
-                                    .exitCode()
-                            == 0
-                    ? 1
-                    : 0;
+            LabCommand put = lab("kv put --timeout 2 key" + acknowledged + atServer, value);
+            acknowledged += put.exitCode() == ExitCode.OK ? 1 : 0;
         }
-        assertThat(server.awaitExitCode()).isEqualTo(ExitCode.FAILURE);
-        assertThat(server.err()).singleElement().asString().startsWith("lab: kv 1 has stopped: the disk is full");
+        assertThat(server.errorLine(ExitCode.FAILURE)).startsWith("lab: kv 1 has stopped: the disk is full");
 
         servers.start(singleServer, saved);
         assertThat(acknowledged).isPositive();
@@ -177,14 +162,8 @@ class ServerEnvironmentTest {
         }
     }
 
-    private static boolean canMount(Path disk) throws InterruptedException {
-        try {
-            return new ProcessBuilder("unshare", "-rm", "mount", "-t", "tmpfs", "tmpfs", disk.toString())
-                            .start()
-                            .waitFor()
-                    == 0;
-        } catch (IOException e) {
-            return false;
-        }
+    /** The options of a JVM that knows only the host names in this line. */
+    private List<String> withHosts(String line) throws IOException {
+        return List.of("-Djdk.net.hosts.file=" + Files.writeString(folder.resolve("hosts"), line + "\n"));
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static io.multiraft.grader.cli.RealServers.awaitProblem;
 import static io.multiraft.grader.cli.RealServers.freeAddresses;
-import static io.multiraft.grader.cli.RealServers.lab;
-import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.cluster.ClusterFile;
@@ -36,11 +36,8 @@ class ShardedMistakesTest {
     void noKeyIsLostThroughWrongAddressesOrTheLossOfAWholeGroup() throws Exception {
         Path data = folder.resolve("cluster");
         String inData = "--data=" + data;
-        LabProcess cluster = servers.start("cluster up --port 0 --groups 1 --replicas 1", data);
-        cluster.awaitLine("The cluster is running");
-        for (int i = 0; i < KEYS; i++) {
-            outputOf("kv put key" + i + " value" + i + " --impl reference", inData);
-        }
+        LabProcess cluster = servers.up("--port 0 --groups 1 --replicas 1", data);
+        putKeys(inData);
         List<String> free = freeAddresses(2);
         String right = free.get(0);
         String typo = free.get(1);
@@ -58,16 +55,13 @@ class ShardedMistakesTest {
 
         // the way back of docs/running.md; the group is told only one config server, which does not lead
         cluster.terminate();
-        cluster = servers.start("cluster up --route " + typo + "=" + right, data);
-        cluster.awaitLine("The cluster is running");
+        cluster = servers.up("--route " + typo + "=" + right, data);
         String shard = "server shard --gid 2 --id 1 --peers " + right + " --config " + configFollower(data);
         LabProcess group = servers.start(shard, folder.resolve("group-2"));
         outputOf("cluster status --wait 120", inData);
         assertThat(lab("config join 2 " + right, inData).err()).isEmpty();
         outputOf("cluster status --wait 120", inData);
-        for (int i = 0; i < KEYS; i++) {
-            assertThat(outputOf("kv get key" + i + " --impl reference", inData)).isEqualTo("value" + i + "\n");
-        }
+        assertHasAllKeys(inData);
 
         group.kill();
         LabProcess empty = servers.start(shard, folder.resolve("empty"));
@@ -87,11 +81,8 @@ class ShardedMistakesTest {
     void aDeletedGroupOfALocalClusterStartsAndJoinsOnceItIsForgotten() throws Exception {
         Path data = folder.resolve("cluster");
         String inData = "--data=" + data;
-        LabProcess cluster = servers.start("cluster up --port 0 --replicas 1", data);
-        cluster.awaitLine("The cluster is running");
-        for (int i = 0; i < KEYS; i++) {
-            outputOf("kv put key" + i + " value" + i + " --impl reference", inData);
-        }
+        LabProcess cluster = servers.up("--port 0 --replicas 1", data);
+        putKeys(inData);
         outputOf("config leave 1", inData);
         outputOf("cluster status --wait 120", inData);
         cluster.terminate();
@@ -105,6 +96,16 @@ class ShardedMistakesTest {
         outputOf("config forget 1", inData);
         outputOf(join, inData);
         outputOf("cluster status --wait 120", inData);
+        assertHasAllKeys(inData);
+    }
+
+    private static void putKeys(String inData) {
+        for (int i = 0; i < KEYS; i++) {
+            outputOf("kv put key" + i + " value" + i + " --impl reference", inData);
+        }
+    }
+
+    private static void assertHasAllKeys(String inData) {
         for (int i = 0; i < KEYS; i++) {
             assertThat(outputOf("kv get key" + i + " --impl reference", inData)).isEqualTo("value" + i + "\n");
         }

@@ -29,7 +29,7 @@ class SkeletonCommandTest {
     private Path folder;
 
     private String skeleton(int exitCode, String options) {
-        LabCommand command = RealServers.lab(("skeleton " + options).strip(), folder.toString());
+        LabCommand command = LabCommand.lab(("skeleton " + options).strip(), folder.toString());
         Language.ENGLISH.select();
         assertThat(command.exitCode()).as("%s", command).isEqualTo(exitCode);
         return command.out() + command.err();

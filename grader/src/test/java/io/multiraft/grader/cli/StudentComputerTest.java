@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.outputOf;
+import static io.multiraft.grader.testing.SampleFiles.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.files.FileAccess;
@@ -22,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 class StudentComputerTest {
-    private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final String GRADE = "./lab grade aServerVotesForAtMostOneCandidateInATerm --json report.json";
 
     @TempDir
@@ -33,9 +34,7 @@ class StudentComputerTest {
     @BeforeAll
     static void cloneTheRepository() throws IOException {
         Path origin = folder.resolve("origin");
-        assertThat(LabCommand.run("course", "new", origin.toString(), "--labs", "1-2")
-                        .exitCode())
-                .isZero();
+        outputOf("course new --labs 1-2", origin.toString());
         new SkeletonFolder(origin).write(Skeleton.upTo("1A", HOME, "lab1"));
         assertThat(sh("""
                 cd origin && cp ../origin-reference/*.jar reference && git init -q && git add . &&
@@ -92,16 +91,8 @@ class StudentComputerTest {
     @Tag("release")
     void keysAndValuesKeepTheirCharacters() throws IOException {
         try (LabProcess server = LabProcess.start(
-                        "cluster",
-                        "up",
-                        "--impl=reference",
-                        "--groups=0",
-                        "--replicas=1",
-                        "--port=0",
-                        "--data=" + folder.resolve("data"))
-                .awaitReady()) {
-            String address =
-                    String.join("\n", server.out()).replaceFirst("(?s).*?ready: .*?(127\\.0\\.0\\.1:\\d+).*", "$1");
+                "cluster up --impl=reference --groups=0 --replicas=1 --port=0", "--data=" + folder.resolve("data"))) {
+            String address = server.awaitLine("ready: ").replaceFirst(".*?(127\\.0\\.0\\.1:\\d+).*", "$1");
             String kv = "kv() { ./lab kv \"$@\" --impl=reference --servers=" + address + "; }\n";
             assertThat(asStudent(kv + "kv put 北京 一 && kv get 上海")).isEqualTo(new Result(1, "lab: no such key: 上海\n"));
             assertThat(asStudent(kv + "export LC_ALL=C; kv append 北京 @README.md && kv get 北京"))

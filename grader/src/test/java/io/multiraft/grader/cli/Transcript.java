@@ -13,6 +13,7 @@ import io.multiraft.grader.mutants.TaskStages;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import io.multiraft.grader.submission.DownloadArchive;
+import io.multiraft.grader.testing.Programs;
 import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.Language;
 import java.io.IOException;
@@ -163,15 +164,7 @@ final class Transcript {
                         .skip(2)
                         .map(lab -> Skeleton.without(step -> !step.matches(words.get(1)), clone, lab))
                         .forEach(new SkeletonFolder(path.apply(0))::write);
-            case "git" -> {
-                ProcessBuilder git = new ProcessBuilder(("git " + rest).split(" "));
-                assertThat(git.directory(folder.toFile())
-                                .start()
-                                .onExit()
-                                .join()
-                                .exitValue())
-                        .isZero();
-            }
+            case "git" -> Programs.run(0, folder, ("git " + rest).split(" "));
             default -> throw new AssertionError(verb);
         }
     }

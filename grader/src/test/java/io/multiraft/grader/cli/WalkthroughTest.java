@@ -3,15 +3,14 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.files.FileAccess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WalkthroughTest {
     private static final Path PAGE = Path.of(System.getProperty("lab.home"), "docs/walkthrough.md");
     private static final Pattern BLOCK = Pattern.compile("```(sh|text)\n(.*?)```\n", Pattern.DOTALL);
-    private static final Pattern PORT = Pattern.compile("127\\.0\\.0\\.1:(\\d+)");
+    private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:\\d+");
 
     /** Printed after the commands of each block. */
     private static final String END_OF_BLOCK = "@@ end of a block";
@@ -52,7 +51,7 @@ class WalkthroughTest {
     void everyCommandPrintsTheOutputShownOnThePage() throws IOException, InterruptedException {
         List<Example> examples = examples(withFreePorts(Files.readString(PAGE)));
         assertThat(examples).hasSizeGreaterThan(8);
-        writeLauncher();
+        LabProcess.writeLauncher(folder.resolve("lab"));
         Path script = folder.resolve("walk.sh");
         Files.writeString(script, script(examples));
         Path errors = folder.resolve("errors.txt");
@@ -78,14 +77,13 @@ class WalkthroughTest {
 
     /** Replaces the ports on the page by free ones. */
     private static String withFreePorts(String page) {
-        Map<String, String> ports = new LinkedHashMap<>();
-        Matcher matcher = PORT.matcher(page);
-        while (matcher.find()) {
-            ports.put(matcher.group(1), "");
-        }
-        List<Integer> free = new ArrayList<>(LocalCluster.freePorts(ports.size()));
-        ports.replaceAll((port, placeholder) -> Integer.toString(free.remove(0)));
-        return PORT.matcher(page).replaceAll(found -> "127.0.0.1:" + ports.get(found.group(1)));
+        List<String> onPage = ADDRESS.matcher(page)
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .toList();
+        List<String> free = RealServers.freeAddresses(onPage.size());
+        return ADDRESS.matcher(page).replaceAll(found -> free.get(onPage.indexOf(found.group())));
     }
 
     private static List<Example> examples(String page) {
@@ -108,26 +106,10 @@ class WalkthroughTest {
                 .collect(Collectors.joining());
     }
 
-    /** Writes a stand-in for {@code ./lab} into the temporary folder. It runs the classes that Maven has compiled. */
-    private void writeLauncher() throws IOException {
-        Path launcher = folder.resolve("lab");
-        Files.writeString(launcher, """
-            #!/bin/sh
-            exec %s "$@"
-            """.formatted(
-                LabProcess.command().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "))));
-        assertThat(launcher.toFile().setExecutable(true)).isTrue();
-    }
-
     private String logs() throws IOException {
-        StringBuilder all = new StringBuilder();
-        try (Stream<Path> files = Files.list(Files.createDirectories(folder.resolve(".lab/walk")))) {
-            for (Path log : files.filter(file -> file.toString().endsWith(".log"))
-                    .sorted()
-                    .toList()) {
-                all.append(log.getFileName()).append('\n').append(Files.readString(log));
-            }
-        }
-        return all.toString();
+        return FileAccess.list(Files.createDirectories(folder.resolve(".lab/walk"))).stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .map(log -> log.getFileName() + "\n" + FileAccess.read(log))
+                .collect(Collectors.joining());
     }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.testing.Programs;
+import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
@@ -37,9 +39,11 @@ class WatchTest {
 
     @Test
     void aFailureAppearsAndDisappearsWhenFilesAreSaved() throws IOException, InterruptedException {
-        assumeTrue(hasPython(), "this test needs python3, which provides the terminal");
-        for (String lab : Skeleton.labs(Path.of(System.getProperty("lab.home")))) {
-            new SkeletonFolder(repository).write(Skeleton.upTo("1A", Path.of(System.getProperty("lab.home")), lab));
+        assumeTrue(
+                Programs.succeeds("python3", "-c", "import pty"),
+                "this test needs python3, which provides the terminal");
+        for (String lab : Skeleton.labs(SampleFiles.HOME)) {
+            new SkeletonFolder(repository).write(Skeleton.upTo("1A", SampleFiles.HOME, lab));
         }
         Path file = repository.resolve("lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java");
         String correct = Files.readString(file);
@@ -61,14 +65,6 @@ class WatchTest {
             assertThat(watch.waitFor()).isZero();
         } finally {
             watch.destroyForcibly();
-        }
-    }
-
-    private static boolean hasPython() throws InterruptedException {
-        try {
-            return new ProcessBuilder("python3", "-c", "import pty").start().waitFor() == 0;
-        } catch (IOException e) {
-            return false;
         }
     }
 

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cli.LabCommand.lab;
+import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static io.multiraft.grader.cli.RealServers.awaitProblem;
 import static io.multiraft.grader.cli.RealServers.copyTree;
 import static io.multiraft.grader.cli.RealServers.freeAddresses;
-import static io.multiraft.grader.cli.RealServers.lab;
-import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 
 /** Server processes that are started with an empty, foreign or outdated directory, or with other addresses. */
 @Tag("release")
@@ -64,8 +65,7 @@ class WrongDirectoryTest {
         String wrongPeers = peers.replace(addresses.get(2), addresses.get(3));
         LabCommand wrongList =
                 lab("server kv --id 2 --impl reference --peers " + wrongPeers, "--data", "" + own.resolve("kv-2"));
-        assertThat(wrongList.exitCode()).isEqualTo(ExitCode.CANNOT_START);
-        assertThat(wrongList.err()).contains(sorted(peers), sorted(wrongPeers)).hasLineCount(1);
+        assertThat(wrongList.errorLine(ExitCode.CANNOT_START)).contains(sorted(peers), sorted(wrongPeers));
 
         two = kv(2, own.resolve("kv-2"));
         outputOf("cluster status --wait 120 --servers " + peers);
@@ -81,22 +81,21 @@ class WrongDirectoryTest {
 
     /** Runs a cluster at the addresses of {@link #peers}, stops it, and returns its id. */
     private String createCluster(Path data) throws Exception {
-        Files.createDirectories(data);
-        new ObjectMapper().writeValue(data.resolve("cluster.json").toFile(), Map.of("kv", addresses.subList(0, 3)));
+        Json.write(data.resolve("cluster.json"), Map.of("kv", addresses.subList(0, 3)));
         LabProcess cluster = servers.start("cluster up", data);
         outputOf("kv put origin " + data.getFileName() + " --impl reference --servers " + peers);
         String status = outputOf("cluster status --json --wait 120 --servers " + peers);
         cluster.terminate();
-        String id = new ObjectMapper().readTree(status).at("/servers/0/cluster").asString();
+        String id = Json.parse(status, JsonNode.class).at("/servers/0/cluster").asString();
         assertThat(id).isNotEmpty();
         return id;
     }
 
     private LabProcess kv(int id, Path data) throws IOException {
-        return servers.start("server kv --id " + id + " --peers " + peers, data);
+        return servers.kv(id, peers, data);
     }
 
-    private static String refusalOf(LabProcess server) throws InterruptedException {
+    private static String refusalOf(LabProcess server) {
         assertThat(server.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
         return server.awaitLine("is refused: ");
     }

@@ -3,15 +3,16 @@ package io.multiraft.grader.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Joiner;
 import io.multiraft.client.KeyValueStore;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.cli.Main;
+import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.StatusQuery;
+import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.testing.Polling;
 import io.multiraft.node.Address;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class RealPartitionTest {
 
     private final Links links = new Links(NAMES);
     private final List<Address> addresses = NAMES.stream().map(this::addressOf).toList();
-    private final String peers = addresses.stream().map(Address::text).collect(Collectors.joining(","));
+    private final String peers = Addresses.format(addresses);
     private final List<ServerProcess> servers = new ArrayList<>();
 
     @TempDir
@@ -135,24 +135,13 @@ class RealPartitionTest {
     }
 
     private void startServer(String name, List<String> group, String... kind) {
-        Path home = Implementations.home();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dlab.home=" + home,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
+        List<String> command = JavaCommand.of(
+                List.of("-XX:TieredStopAtLevel=1", "-Dlab.home=" + Implementations.home()), Main.class.getName());
         command.add("server");
         command.addAll(List.of(kind));
         command.addAll(List.of("--id", Integer.toString(group.indexOf(name) + 1), "--impl", "reference"));
-        command.addAll(List.of("--peers", Joiner.on(',').join(addressesOf(group))));
-        command.addAll(List.of(
-                "--listen",
-                "127.0.0.1:0",
-                "--until-eof",
-                "--data",
-                folder.resolve(name).toString()));
+        command.addAll(List.of("--peers", Addresses.format(addressesOf(group))));
+        command.addAll(List.of("--listen=127.0.0.1:0", "--until-eof", "--data=" + folder.resolve(name)));
         for (String other : group) {
             if (!other.equals(name)) {
                 command.addAll(List.of("--route", addressOf(other) + "=" + links.proxyAddress(name, other)));

@@ -26,6 +26,19 @@ public final class Programs {
         return run(exitCode, new ProcessBuilder(command).directory(folder.toFile()));
     }
 
+    /** Whether a command can be started and succeeds; false if its program is not installed. */
+    public static boolean succeeds(String... command) {
+        try {
+            Process process = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            return process.onExit().join().exitValue() == 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Runs a command of Git that must succeed. Its commits have the same author on every machine. */
     public static void git(Path folder, String... arguments) throws IOException {
         ProcessBuilder git = new ProcessBuilder("git", "-c", "user.name=test", "-c", "user.email=test@example.org");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -53,6 +55,16 @@ public final class SampleFiles {
             throw new UncheckedIOException(e);
         }
         return folder;
+    }
+
+    /** The same with a {@code replacement} for {@code text}, which must occur in exactly one file. */
+    public static Path writeSolved(Path repository, String lab, String text, String replacement) {
+        assertThat(solved(lab).values().stream()
+                        .filter(file -> text(file).contains(text))
+                        .count())
+                .as(text)
+                .isOne();
+        return writeSolved(repository, lab, source -> source.replace(text, replacement));
     }
 
     /** The skeleton of lab 1, by file name. */
