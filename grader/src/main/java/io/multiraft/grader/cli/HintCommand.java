@@ -10,6 +10,7 @@ import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
@@ -21,21 +22,15 @@ import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
-import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Prints a hint. Each repetition of the command reveals one more level of the hint. */
-@Command(name = "hint", mixinStandardHelpOptions = true, sortOptions = false)
-final class HintCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
+@Command(name = "hint")
+final class HintCommand extends Subcommand {
 
     @Parameters(paramLabel = "STEP | TEST", descriptionKey = "STEP", arity = "0..*")
     private List<String> targets = List.of();
@@ -45,11 +40,11 @@ final class HintCommand implements Callable<Integer> {
         ProgressFile progress = new ProgressFile(LabHome.path());
         HintText hint = chooseHint(progress, new TestCatalogue());
         int shown = progress.advanceHint(hint.topic().toString(), hint.levels().size());
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(Text.format("report.hint-for", hint.topic()));
+
+        printLine(Text.format("report.hint-for", hint.topic()));
         for (int level = 1; level <= shown; level++) {
             TextReport.printParagraph(
-                    out,
+                    out(),
                     Text.format("report.hint-level", level, hint.levels().size()),
                     hint.levels().get(level - 1));
         }
@@ -58,13 +53,13 @@ final class HintCommand implements Callable<Integer> {
                         && progress.hintFor(failure).topic().equals(hint.topic()));
         explained
                 .flatMap(failure -> EarlierLabHint.forStep(failure.step(), new LayerCompiler(LabHome.path())))
-                .ifPresent(sentence -> TextReport.printParagraph(out, "", sentence.shown()));
+                .ifPresent(sentence -> TextReport.printParagraph(out(), "", sentence.shown()));
         explained
                 .flatMap(failure -> FailurePages.of(LabHome.path()).latest(failure.test() + "-"))
                 .flatMap(page -> CodeOfPage.noteOn(page, LabHome.path()))
-                .ifPresent(note -> out.println(Text.format("report.note", note)));
+                .ifPresent(note -> printLine(Text.format("report.note", note)));
         if (shown < hint.levels().size()) {
-            out.println(Text.format("report.next-hint"));
+            printLine(Text.format("report.next-hint"));
         }
         return ExitCode.OK;
     }

@@ -19,6 +19,7 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.load.Release;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.nio.file.AccessDeniedException;
@@ -151,7 +152,7 @@ public final class Lab implements Callable<Integer> {
     }
 
     /** The parser of all commands. */
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         List<Class<?>> all = new ArrayList<>(COMMANDS);
         all.add(CommandLine.HelpCommand.class);
         return commandLine(all);
@@ -195,8 +196,12 @@ public final class Lab implements Callable<Integer> {
 
     /** Lets {@code command} and its subcommands print the version. */
     private static void addVersion(CommandLine command) {
-        command.getCommandSpec().versionProvider(new Build());
+        command.getCommandSpec().versionProvider(() -> new String[] {version()});
         command.getSubcommands().values().forEach(Lab::addVersion);
+    }
+
+    private static String version() {
+        return Text.format("cli.version", Release.current().describe(), System.getProperty("java.version"));
     }
 
     private static int reportFailure(Exception exception, CommandLine command) {

@@ -6,6 +6,7 @@ import io.multiraft.grader.cluster.cli.EngineOption;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.live.LiveReport;
 import io.multiraft.grader.live.LiveRun;
@@ -71,7 +72,7 @@ final class LiveRunner extends CommandOutput {
                 seed,
                 seconds,
                 megabytes,
-                LabLauncher.command(),
+                labCommand(),
                 engine.arguments(),
                 choice,
                 choice.byLabel(layers));
@@ -89,5 +90,11 @@ final class LiveRunner extends CommandOutput {
             case VIOLATED -> ExitCode.FAILURE;
             case UNDECIDED -> ExitCode.INTERNAL_ERROR;
         };
+    }
+
+    /** The command line that starts {@code ./lab} with the JVM and class path of this process, and options for a fast start. */
+    private static List<String> labCommand() {
+        return JavaCommand.of(
+                List.of("-XX:TieredStopAtLevel=1", "-Xmx256m", "-Dlab.home=" + LabHome.path()), Lab.class.getName());
     }
 }

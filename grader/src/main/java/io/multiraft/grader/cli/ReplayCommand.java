@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -91,10 +92,11 @@ final class ReplayCommand extends Subcommand {
             Path trace = folder.path().resolve("run.trace.txt");
             RunOutcome outcome = replay.run(input, trace, debuggerOptions(), codeRequest(choice));
             if (event == null) {
-                print(testCase, input.seed(), trace, outcome);
+                printTrace(testCase, input.seed(), trace, line -> true);
             } else {
-                printEvent(testCase, input.seed(), trace, outcome);
+                printEvent(testCase, input.seed(), trace);
             }
+            printOutcome(outcome);
             if (html != null) {
                 writePage(replay, outcome, trace);
             }
@@ -179,30 +181,24 @@ final class ReplayCommand extends Subcommand {
         return found.get(0);
     }
 
-    private void print(TestCase testCase, long runSeed, Path trace, RunOutcome outcome) throws IOException {
+    private void printTrace(TestCase testCase, long runSeed, Path trace, Predicate<String> isShown) throws IOException {
         printLine(Text.format("cli.replay-heading", testCase.name(), runSeed));
         printLine(Text.format("cli.replay-columns"));
         try (Stream<String> lines = Files.lines(trace)) {
-            lines.forEach(this::printLine);
+            lines.filter(isShown).forEach(this::printLine);
         }
-        printOutcome(outcome);
     }
 
-    private void printEvent(TestCase testCase, long runSeed, Path trace, RunOutcome outcome) throws IOException {
+    private void printEvent(TestCase testCase, long runSeed, Path trace) throws IOException {
         Optional<CodeSummary> summary = CodeSummary.readBeside(trace);
         List<String> code = summary.isPresent()
                 ? new CodeText(summary.get()).linesOf(event)
                 : List.of(Text.format("code.no-recording"));
-        printLine(Text.format("cli.replay-heading", testCase.name(), runSeed));
-        printLine(Text.format("cli.replay-columns"));
-        try (Stream<String> lines = Files.lines(trace)) {
-            Pattern inSecondColumn = Pattern.compile("^ *\\S+ +" + event + " ");
-            lines.filter(inSecondColumn.asPredicate()).forEach(this::printLine);
-        }
+        Pattern inSecondColumn = Pattern.compile("^ *\\S+ +" + event + " ");
+        printTrace(testCase, runSeed, trace, inSecondColumn.asPredicate());
         printLine("");
         code.forEach(this::printLine);
         printLine("");
-        printOutcome(outcome);
     }
 
     private void printOutcome(RunOutcome outcome) {

@@ -10,7 +10,7 @@ import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.bench.Comparison;
 import io.multiraft.grader.bench.LoadReport;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.cli.AllCommands;
+import io.multiraft.grader.cli.Lab;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.StatusQuery;
@@ -60,7 +60,7 @@ class PublicNamesTest {
     @BeforeAll
     static void collectNames() throws Exception {
         PublicNames names = new PublicNames();
-        names.addCommands(AllCommands.parser());
+        names.addCommands(Lab.commandLine());
         names.addExitCodes(ExitCode.class);
         names.addJson("grade", GradeReport.class);
         names.addJson("mutants", MutantReport.class);
