@@ -41,10 +41,10 @@ import java.util.stream.Stream;
  * hint, the page, the size and the events of the story, and the language of all these.
  */
 public final class HintEvaluation {
-    /** At least this share of the hints must be right. */
+    /** In each lab, at least this share of the hints must be right, and of the first rules of the reports. */
     private static final double MIN_RIGHT_SHARE = 0.9;
 
-    /** For at least this share of the mutants, the first rule of the report must be one that the mutant breaks. */
+    /** Over several labs, at least this share of the first rules must be right. */
     private static final double MIN_RIGHT_RULE_SHARE = 0.95;
 
     /** A longer list of rules that may be broken helps nobody. */
@@ -115,6 +115,14 @@ public final class HintEvaluation {
             return namesRule() && rules.contains(named.get(0));
         }
 
+        /**
+         * Whether the hint guesses a cause that the mutant does not have. A hint that quotes the rules of the report
+         * makes no guess; {@link #hasRightRule} judges these rules.
+         */
+        boolean hasWrongGuess() {
+            return fit == Fit.WRONG && !named.containsAll(cites);
+        }
+
         /** Whether there is a first failure, and its explanation is short. */
         public boolean hasShortStory() {
             return size != null && size.isShort();
@@ -123,6 +131,17 @@ public final class HintEvaluation {
         /** Whether the list of events or the page lacks the last event of something that the finding names. */
         public boolean lacksEvents() {
             return gaps != null && !gaps.isEmpty();
+        }
+
+        /** Whether it meets the demands that allow no exception. */
+        boolean isFlawless() {
+            return killed
+                    && fit != Fit.NO_HINT
+                    && namesRule()
+                    && !hasWrongGuess()
+                    && page != WrittenPage.Marks.NOTHING
+                    && !lacksEvents()
+                    && english.isEmpty();
         }
     }
 
@@ -140,22 +159,22 @@ public final class HintEvaluation {
                             Result::lab, TreeMap::new, Collectors.collectingAndThen(Collectors.toList(), Report::new)));
         }
 
-        /**
-         * Whether all mutants are killed, each report names a rule and most name the right one, most hints are right and the others make no claim, each page marks something,
-         * no event is missing, most stories of each lab are short, and no English is left.
-         */
+        /** Whether no result has a flaw, and most reports of each lab name the right rule, have the right hint and are short. */
         public boolean meetsGoal() {
-            return count(result -> result.fit == Fit.RIGHT) >= MIN_RIGHT_SHARE * hints.size()
-                    && count(Result::hasRightRule) >= MIN_RIGHT_RULE_SHARE * hints.size()
-                    && byLab().values().stream()
-                            .allMatch(lab -> lab.count(Result::hasShortStory) >= MIN_SHORT_SHARE * lab.hints.size())
-                    && hints.stream()
-                            .allMatch(result -> result.killed
-                                    && result.namesRule()
-                                    && (result.fit == Fit.RIGHT || result.fit == Fit.UNSPECIFIC)
-                                    && result.page != WrittenPage.Marks.NOTHING
-                                    && !result.lacksEvents()
-                                    && result.english.isEmpty());
+            Map<String, Report> labs = byLab();
+            return hints.stream().allMatch(Result::isFlawless)
+                    && labs.values().stream().allMatch(Report::isMostlyHelpful)
+                    && (labs.size() == 1 || holdsFor(MIN_RIGHT_RULE_SHARE, Result::hasRightRule));
+        }
+
+        private boolean isMostlyHelpful() {
+            return holdsFor(MIN_RIGHT_SHARE, Result::hasRightRule)
+                    && holdsFor(MIN_RIGHT_SHARE, result -> result.fit == Fit.RIGHT)
+                    && holdsFor(MIN_SHORT_SHARE, Result::hasShortStory);
+        }
+
+        private boolean holdsFor(double share, Predicate<Result> condition) {
+            return count(condition) >= share * hints.size();
         }
     }
 
@@ -234,8 +253,9 @@ public final class HintEvaluation {
         GradeReport.Failure failure =
                 report.allTests().findFirst().orElseThrow().failure();
         Finding finding = failure.finding();
-        Hint hint =
-                Hints.forFinding(failure.cause(), patch.step(), failed.test().name());
+        Hint hint = Hints.forFinding(
+                        failure.cause(), patch.step(), failed.test().name())
+                .about(failure.brokenRules());
         Optional<String> html =
                 Optional.ofNullable(failure.picture()).map(home::resolve).map(TextFile::read);
         html.ifPresent(content -> pages.ifPresent(

@@ -10,6 +10,9 @@ import io.multiraft.grader.report.StorySize;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HintEvaluationTest {
@@ -52,7 +55,7 @@ class HintEvaluationTest {
                 new StorySize(events, 1, false),
                 named,
                 null,
-                null,
+                List.of("1A.8"),
                 page,
                 gaps,
                 english);
@@ -73,9 +76,30 @@ class HintEvaluationTest {
     }
 
     @Test
-    void oneFirstRuleInTwentyMayBeWrongButEachReportNamesOneOrTwo() {
-        assertThat(meetsGoal(19, naming("1A.8", "1A.9"))).isTrue();
-        assertThat(meetsGoal(18, naming("1A.8", "1A.9"))).isFalse();
+    void oneFirstRuleInTwentyMayBeWrongAndOneInTenOfALab() {
+        List<Result> lab1 = new ArrayList<>(Collections.nCopies(9, GOOD));
+        lab1.add(naming("1A.8", "1A.9"));
+        Result ofLab2 = result("lab2", 8, true, Fit.RIGHT, Marks.EVENTS, List.of(), List.of());
+        IntPredicate meetsGoalWithLab2 = good -> new HintEvaluation.Report(
+                        Stream.concat(lab1.stream(), Collections.nCopies(good, ofLab2).stream())
+                                .toList())
+                .meetsGoal();
+
+        assertThat(meetsGoalWithLab2).accepts(0, 10).rejects(9);
+        assertThat(meetsGoal(8, naming("1A.8", "1A.9"))).isFalse();
+    }
+
+    @Test
+    void aHintMayQuoteTheRuleOfItsReportButMustNotGuessAWrongOne() {
+        Function<String, Result> withReportOf =
+                rule -> result("lab1", 8, true, Fit.WRONG, Marks.EVENTS, List.of(), List.of(), List.of(rule));
+
+        assertThat(meetsGoal(99, withReportOf.apply("1A.8"))).isTrue();
+        assertThat(meetsGoal(99, withReportOf.apply("general.progress"))).isFalse();
+    }
+
+    @Test
+    void eachReportNamesOneOrTwoRules() {
         assertThat(List.of(naming(), naming("1A.9", "1A.8", "1A.7"))).noneMatch(flawed -> meetsGoal(99, flawed));
     }
 
