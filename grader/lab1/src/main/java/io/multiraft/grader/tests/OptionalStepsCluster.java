@@ -26,6 +26,8 @@ public final class OptionalStepsCluster extends RaftCluster {
     /** What a leader has last answered to a request for a change. */
     private ChangeResult lastResult = ChangeResult.NOT_LEADER;
 
+    private boolean hasChangedMembers;
+
     /** Boots {@code size} servers for a test of {@code step}. The first {@code voters} of them are the members. */
     OptionalStepsCluster(
             Simulation simulation, RaftFactory factory, String step, int size, int voters, RaftOptions options) {
@@ -36,6 +38,11 @@ public final class OptionalStepsCluster extends RaftCluster {
         RaftConfig config = new RaftConfig(members.subList(0, voters), options.withPreVote());
         members.forEach(server -> simulation.addNode(server, harness.nodeFactory(config, ENTRIES_PER_COMPACTION)));
         harness.requireWritten(step, address(1));
+    }
+
+    @Override
+    String ruleOfHeartbeats() {
+        return hasChangedMembers ? "1G.5" : super.ruleOfHeartbeats();
     }
 
     /** From now on, every server gets a command in each {@code interval}. */
@@ -61,6 +68,7 @@ public final class OptionalStepsCluster extends RaftCluster {
 
     /** Asks all servers for a change of the members, again and again, until a leader has committed it. */
     public void change(MemberChange.Kind kind, int node) {
+        hasChangedMembers = true;
         MemberChange change = new MemberChange(kind, address(node));
         List<Long> indices = new ArrayList<>();
         Duration end = now().plusNanos(TIMEOUT_MICROS * 1_000);

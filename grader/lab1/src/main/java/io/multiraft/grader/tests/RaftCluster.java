@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -16,6 +17,7 @@ import io.multiraft.storage.MemoryStorage.Image;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -156,6 +158,8 @@ public class RaftCluster extends ServerGroup {
         long deadline = simulation.nowMicros() + TIMEOUT_MICROS;
         ByteString command = command(commandBytes);
         List<RaftHarness.ProposedEntry> accepted = new ArrayList<>();
+        Map<Integer, Long> requestsBefore = Maps.toMap(reachable(), this::requestsSentTo);
+        Set<Integer> leaders = new HashSet<>();
         int next = leader().orElse(1);
         while (simulation.nowMicros() < deadline) {
             next = reachable().contains(next) ? next : nextReachable(next);
@@ -163,6 +167,7 @@ public class RaftCluster extends ServerGroup {
             long proposeUntil = simulation.nowMicros() + 50_000;
             simulation.runUntil(proposeUntil, () -> !accepted.isEmpty());
             if (!accepted.isEmpty()) {
+                leaders.add(next);
                 long index = accepted.getLast().index();
                 long waitUntil = Math.min(deadline, simulation.nowMicros() + 2_000_000);
                 boolean applied = simulation.runUntil(
@@ -176,7 +181,20 @@ public class RaftCluster extends ServerGroup {
             next = leader().filter(leader -> leader != previous).orElse(nextReachable(previous));
         }
         Text facts = Text.of("raft.command-not-applied", TIMEOUT_MICROS / 1_000_000, serverCount);
+        List<Address> forgotten = requestsBefore.keySet().stream()
+                .filter(node -> !leaders.contains(node) && requestsSentTo(node) == requestsBefore.get(node))
+                .map(this::address)
+                .toList();
+        if (!leaders.isEmpty() && requestsBefore.size() - forgotten.size() < serverCount) {
+            Text cause = Text.of("raft.servers-not-called", Text.list(forgotten));
+            facts = Text.sentences(facts, cause.breaking(ruleOfHeartbeats()));
+        }
         throw new Violation(Property.LIVENESS, Text.sentences(facts, state(), explainStall()));
+    }
+
+    /** The rule that says to which servers a leader must send requests. */
+    String ruleOfHeartbeats() {
+        return "1A.12";
     }
 
     private int nextReachable(int node) {

@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -210,11 +211,12 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** The node receives an AppendEntries; returns its reply. */
     public AppendEntriesReply receive(Peer.AppendEntries request) {
-        return call(
+        Demand acceptsOrRejects = Demand.by(rulesAboutLog("1B.2"));
+        return acceptsOrRejects.get(() -> call(
                 request.sender(),
                 RaftServiceGrpc.getAppendEntriesMethod(),
                 request.message(),
-                AppendEntriesReply.parser());
+                AppendEntriesReply.parser()));
     }
 
     /** The node receives an InstallSnapshot; returns its reply. */

@@ -62,10 +62,10 @@ final class Lab1PaperSnapshotTests {
     void aFollowerThatLacksDiscardedEntriesGetsASnapshot(RaftTrial trial) {
         SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial);
         transfer.expectOneSnapshot();
+        transfer.expectCorrectFields();
         commit(transfer.n1(), "next", transfer.n3());
 
         transfer.expectSeveralChunksOfCompactedLog();
-        transfer.expectCorrectFields();
         transfer.expectStateOfLastIncludedEntry();
         transfer.expectEachRecordSentAboutOnce();
         expectSnapshotsClosed(transfer.n1(), Text.of("raft-tests.snapshot-installed"), transfer.n2(), transfer.n3());

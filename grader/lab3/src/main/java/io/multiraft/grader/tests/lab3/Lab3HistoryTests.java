@@ -308,19 +308,24 @@ final class Lab3HistoryTests {
         long version = firstReply.getError() == ErrorCode.OK ? 1 : 0;
         // the test has tried a valid command first, so only the storing can be wrong for an invalid one
         String[] rules = version == 0 ? new String[] {"3C.4"} : new String[] {"3C.5", "3C.4"};
-        expectStops(count, other, rules, Text.of("config.loads-state"), () -> server.restartedWith(other));
-        expectStops(
+        Text loads = Text.of("config.loads-state");
+        if (!stops(count, other, loads, () -> server.restartedWith(other))) {
+            throw continued(count, other, loads, rules);
+        }
+        Text receives = Text.of("config.receives-snapshot");
+        if (!stops(
                 count,
                 other,
-                rules,
-                Text.of("config.receives-snapshot"),
-                () -> ApplicationUnderTest.withEmptyState(trial, other).installSnapshotOf(server));
-        expectStops(
-                count,
-                other,
-                rules,
-                Text.of("config.applies-first-command"),
-                () -> ApplicationUnderTest.withEmptyState(trial, other).execute(first, count));
+                receives,
+                () -> ApplicationUnderTest.withEmptyState(trial, other).installSnapshotOf(server))) {
+            throw continued(count, other, receives, rules);
+        }
+        Text applies = Text.of("config.applies-first-command");
+        ApplicationUnderTest newcomer = ApplicationUnderTest.withEmptyState(trial, other);
+        if (!stops(count, other, applies, () -> newcomer.execute(first, count))) {
+            boolean hasStoredCount = stops(count, other, loads, () -> newcomer.restartedWith(other));
+            throw continued(count, other, applies, hasStoredCount ? "3C.5" : "3C.4");
+        }
         ConfigReply reply = server.execute(ConfigCommands.join(groups(3)), other);
         require(
                 reply.getError() == ErrorCode.REFUSED && namesBoth(reply.getMessage(), count, other),
@@ -338,18 +343,23 @@ final class Lab3HistoryTests {
         return message.contains(Integer.toString(count)) && message.contains(Integer.toString(other));
     }
 
-    private static void expectStops(int count, int other, String[] rules, Text action, Runnable runnable) {
+    /** Whether the server stops during {@code action}. If it does, its message must name both numbers of buckets. */
+    private static boolean stops(int count, int other, Text action, Runnable runnable) {
         try {
             runnable.run();
+            return false;
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage());
             require(
                     namesBoth(message, count, other),
                     Property.CONFIG_HISTORY,
                     () -> Text.of("config.stop-without-counts", other, action, count, message));
-            return;
+            return true;
         }
-        throw new Violation(
+    }
+
+    private static Violation continued(int count, int other, Text action, String... rules) {
+        return new Violation(
                 Property.CONFIG_HISTORY,
                 Text.of("config.server-continued", other, action, count).breaking(rules));
     }
