@@ -45,9 +45,20 @@ record GroupActions(
         }
         String peers = CommandLines.addresses(cluster.layout().groups().get(gid));
         String config = CommandLines.addresses(cluster.layout().configServers());
-        String line = "server shard --gid %s --id N --peers %s --config %s --data DIR".formatted(gid, peers, config);
-        return ActionResult.done(Text.of("clusterpage.group-started", gid))
-                .withCommand(CommandLines.of(List.of(line.split(" "))));
+        List<String> words = List.of(
+                "server",
+                "shard",
+                "--gid",
+                "" + gid,
+                "--id",
+                "N",
+                "--peers",
+                peers,
+                "--config",
+                config,
+                "--data",
+                "DIR");
+        return ActionResult.done(Text.of("clusterpage.group-started", gid)).withCommand(CommandLines.of(words));
     }
 
     private ActionResult join(long gid) {
