@@ -57,8 +57,10 @@ public record Folding(
     /**
      * The events that lead to a failure with these {@code facts}. A short story is complete. A long one keeps its last
      * event, and the last sentence about each {@linkplain Finding#subjects subject} of the failure.
+     *
+     * @param repeated those of the sentences that were repeated later, and so may be the last about a subject, too
      */
-    List<Text> apply(List<Text> sentences, Text facts) {
+    List<Text> apply(List<Text> sentences, List<Text> repeated, Text facts) {
         List<List<Text>> withResults =
                 groups(sentences, (previous, next) -> isOneOf(results, next)).toList();
         List<Text> complete =
@@ -67,6 +69,7 @@ public record Folding(
             return complete;
         }
         Set<Text> essential = lastAboutEachSubject(sentences, facts);
+        essential.addAll(lastAboutEachSubject(repeated, facts));
         List<Text> events = new ArrayList<>();
         for (List<Text> parts : withResults) {
             events.add(Text.sentences(withoutSeries(parts, essential)));

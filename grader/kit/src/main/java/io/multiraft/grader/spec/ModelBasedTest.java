@@ -24,6 +24,10 @@ import java.util.function.Consumer;
  */
 public abstract class ModelBasedTest<S> {
     private final List<Text> transcript = new ArrayList<>();
+
+    /** The sentences of the transcript whose repetition was removed last. */
+    private List<Text> lastRepetition = List.of();
+
     private final List<String> parts = new ArrayList<>();
     private Set<String> skippedParts = Set.of();
     private BiConsumer<Object, Object> inputListener = (input, state) -> {};
@@ -152,11 +156,17 @@ public abstract class ModelBasedTest<S> {
     public final boolean removeRepetition(int count) {
         int start = transcript.size() - count;
         List<Text> last = transcript.subList(start, transcript.size());
-        boolean isRepetition = Collections.indexOfSubList(transcript, last) < start;
-        if (isRepetition) {
+        int first = Collections.indexOfSubList(transcript, last);
+        if (first < start) {
+            lastRepetition = List.copyOf(transcript.subList(first, first + count));
             last.clear();
         }
-        return isRepetition;
+        return first < start;
+    }
+
+    /** The events that lead to a failure with these {@code facts}, as the report lists them. */
+    final List<Text> story(Text facts) {
+        return folding().apply(transcript, lastRepetition, facts);
     }
 
     /** The simulation in which the test takes place; empty if the code under test is called directly. */

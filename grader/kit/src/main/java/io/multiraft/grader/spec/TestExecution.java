@@ -65,7 +65,6 @@ public record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optio
 
     /** The events as the report lists them. */
     List<Text> story() {
-        return test.folding()
-                .apply(test.sentences(), failure.map(RunAnalysis::subjectsOf).orElse(Text.EMPTY));
+        return test.story(failure.map(RunAnalysis::subjectsOf).orElse(Text.EMPTY));
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class FoldingTest {
     }
 
     private static List<String> story(Folding folding, int count, String named) {
-        return folding.apply(events(count), Text.of("result.not-leader", named)).stream()
+        return folding.apply(events(count), List.of(), Text.of("result.not-leader", named)).stream()
                 .map(Text::toString)
                 .toList();
     }
@@ -42,5 +43,16 @@ class FoldingTest {
         assertThat(story(Folding.NONE.withRoutine((sentence, facts) -> true), 20, "n5"))
                 .startsWith("n5 is down.", "n20 is down.")
                 .hasSize(3);
+    }
+
+    @Test
+    void anEventOfANamedServerStaysIfItsRepetitionWasLeftOut() {
+        List<Text> events = new ArrayList<>(events(20));
+        events.set(10, Text.of("sim.is-paused", "n5"));
+        Folding allRoutine = Folding.NONE.withRoutine((sentence, facts) -> true);
+
+        assertThat(allRoutine.apply(events, List.of(events.get(4)), Text.of("result.not-leader", "n5")))
+                .map(Text::toString)
+                .startsWith("n5 is down.", "n5 is paused.", "n20 is down.");
     }
 }

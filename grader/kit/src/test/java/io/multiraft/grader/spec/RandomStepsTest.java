@@ -93,8 +93,8 @@ class RandomStepsTest {
         List<Text> waits = IntStream.rangeClosed(1, 9)
                 .mapToObj(millis -> Text.of("spec.time-passed", millis))
                 .toList();
-        assertThat(folding.apply(waits.subList(0, 8), Text.EMPTY)).hasSize(8);
-        assertThat(folding.apply(waits, Text.EMPTY))
+        assertThat(folding.apply(waits.subList(0, 8), List.of(), Text.EMPTY)).hasSize(8);
+        assertThat(folding.apply(waits, List.of(), Text.EMPTY))
                 .map(Text::toString)
                 .containsExactly("The last of several similar events: 9 ms pass.");
     }

@@ -224,7 +224,7 @@ final class ShardJudge implements Observer {
         }
     }
 
-    /** Servers that agree on the version can differ in what they serve only if they disagree about a handover. */
+    /** Servers that agree on the version but serve other buckets during a handover most likely disagree about its progress. */
     private String ruleOfDifference(long index, Status status, Status expected) {
         boolean hadHandover = !states.get((int) index - 1).awaitedHandovers().isEmpty();
         return hadHandover && status.version() == expected.version() ? "4B.9" : "general.same-state";
