@@ -3,8 +3,6 @@ package io.multiraft.client;
 
 /** The call has not changed the store, and never will. It is safe to repeat it. */
 public final class CommandFailedException extends StoreException {
-    private static final long serialVersionUID = 1L;
-
     CommandFailedException(String message) {
         this(message, null);
     }

@@ -4,8 +4,6 @@ package io.multiraft.client;
 /** A call of a {@link KeyValueStore} has no result. The subclass says whether it may have changed the store. */
 public abstract sealed class StoreException extends RuntimeException
         permits CommandFailedException, UnknownOutcomeException {
-    private static final long serialVersionUID = 1L;
-
     StoreException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -6,8 +6,6 @@ package io.multiraft.client;
  * of the same client, or never. An append that the program repeats can therefore appear twice.
  */
 public final class UnknownOutcomeException extends StoreException {
-    private static final long serialVersionUID = 1L;
-
     UnknownOutcomeException(String message, Throwable cause) {
         super(message, cause);
     }

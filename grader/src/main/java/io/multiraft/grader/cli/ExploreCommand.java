@@ -84,9 +84,7 @@ final class ExploreCommand extends SteppingCommand {
     }
 
     /** The test calls the code directly, so there is nothing to take over. */
-    private static final class NoNetworkException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
+    private static final class NoNetworkException extends RuntimeException {}
 
     /** Opens the failure that the last report has named; if that is not possible, the newest failed randomized run. */
     private int forkLastFailure() throws InterruptedException {

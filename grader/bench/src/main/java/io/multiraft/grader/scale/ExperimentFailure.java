@@ -10,8 +10,6 @@ import java.util.function.Supplier;
 
 /** The code under test has failed, so an experiment has no result. */
 final class ExperimentFailure extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Text reason;
 
     ExperimentFailure(Text reason) {

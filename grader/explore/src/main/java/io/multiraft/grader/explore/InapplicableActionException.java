@@ -5,8 +5,6 @@ import io.multiraft.grader.text.Text;
 
 /** An action is not possible in the current state, although it may be with other code. It has changed nothing. */
 final class InapplicableActionException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Text reason;
 
     InapplicableActionException(Text reason) {

@@ -3,8 +3,6 @@ package io.multiraft.host.membership;
 
 /** A server must not run with its data directory. The message is a single line for the user, and says what to do. */
 public final class RefusedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     RefusedException(String message) {
         super(message);
     }

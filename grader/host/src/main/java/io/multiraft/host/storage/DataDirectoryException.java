@@ -5,8 +5,6 @@ import java.nio.file.Path;
 
 /** A data directory cannot be used. The message is a single line for the user. No committed data was changed. */
 public final class DataDirectoryException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     DataDirectoryException(Path directory, String problem) {
         super("data directory " + directory + " " + problem);
     }

@@ -7,8 +7,6 @@ import java.util.Locale;
 
 /** There is too little free space to continue. The message is a single line for the user. No data was lost. */
 public final class DiskFullException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     DiskFullException(Path directory, long freeBytes, long neededBytes) {
         super(String.format(
                 Locale.ROOT,

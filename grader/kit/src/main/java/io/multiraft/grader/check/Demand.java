@@ -15,8 +15,6 @@ import java.util.stream.Stream;
 public record Demand(List<String> rules) {
     /** Travels with the exception as a suppressed one, so that the exception keeps its type and its stack trace. */
     private static final class Unmet extends Exception {
-        private static final long serialVersionUID = 1L;
-
         private final transient List<String> rules;
 
         Unmet(List<String> rules) {

@@ -12,8 +12,6 @@ import java.util.function.Supplier;
  * use plain sentences.
  */
 public final class Violation extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Finding finding;
     private final Property alsoViolated;
     private transient ExplainedHistory history;

@@ -85,8 +85,6 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
 
     /** Never thrown: it is attached to a failure, so that the stack trace shows the seed and how to reproduce the run. */
     private static final class FailedRun extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         FailedRun(String test, long seed) {
             super(Text.format("result.reproduce", seed, test), null, false, false);
         }

@@ -7,8 +7,6 @@ import java.util.regex.Pattern;
 
 /** An implementation cannot be found, compiled or loaded. The message is printed to the user. */
 public final class ImplementationException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     /** Names of files can contain control characters. */
     private static final Pattern CONTROL = Pattern.compile("[\\p{C}&&[^\n\t]]");
 

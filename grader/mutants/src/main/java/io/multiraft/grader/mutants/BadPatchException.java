@@ -6,8 +6,6 @@ package io.multiraft.grader.mutants;
  * diff".
  */
 public final class BadPatchException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     BadPatchException(String message) {
         super(message);
     }

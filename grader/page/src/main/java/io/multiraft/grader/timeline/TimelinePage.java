@@ -73,8 +73,6 @@ public final class TimelinePage {
 
     /** Escapes {@code <}, because it could begin a tag. */
     private static final class TagEscapes extends CharacterEscapes {
-        private static final long serialVersionUID = 1L;
-
         @Override
         public int[] getEscapeCodesForAscii() {
             int[] codes = standardAsciiEscapesForJSON();

@@ -5,8 +5,6 @@ import io.multiraft.grader.text.Text;
 
 /** A run is wrong, whatever the code under test does. */
 public final class InvalidRunException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
     private final int line;
     private final transient Text reason;
 

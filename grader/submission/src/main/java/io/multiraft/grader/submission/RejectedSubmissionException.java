@@ -6,7 +6,6 @@ import java.util.List;
 
 /** A submission cannot be graded. The message is one line for the student, without paths of this machine. */
 public final class RejectedSubmissionException extends Exception {
-    private static final long serialVersionUID = 1L;
     private static final int MAX_LENGTH = 1_000;
 
     /** Why a submission cannot be graded. */

@@ -3,8 +3,6 @@ package io.multiraft.grader.cluster;
 
 /** A command cannot run because of its arguments or its environment. The message is a single line for the user. */
 public final class CannotRunException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public CannotRunException(String message) {
         super(message);
     }

@@ -5,8 +5,6 @@ import io.multiraft.grader.text.Text;
 
 /** A {@link GroupAdmin} has not done what it was asked to. The message is a single line for the user. */
 public final class GroupChangeException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     /** Why a change has failed. */
     public enum Reason {
         /** The request does not fit the group. */

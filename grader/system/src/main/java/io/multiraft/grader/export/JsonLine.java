@@ -44,8 +44,6 @@ public final class JsonLine {
 
     /** The message says what is wrong with a line. */
     static final class InvalidLineException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         InvalidLineException(String message) {
             super(message);
         }

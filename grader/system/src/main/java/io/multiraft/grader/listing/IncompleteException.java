@@ -3,8 +3,6 @@ package io.multiraft.grader.listing;
 
 /** A command could not read or write all that it should. The message is a single line for the user. */
 public final class IncompleteException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public IncompleteException(String message) {
         super(message);
     }

@@ -3,8 +3,6 @@ package io.multiraft.grader.live;
 
 /** A server has not become ready in time, but has not exited either. The run is inconclusive. */
 final class NotReadyException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     /** {@code facts} is a whole sentence. */
     NotReadyException(String facts) {
         super(facts);
