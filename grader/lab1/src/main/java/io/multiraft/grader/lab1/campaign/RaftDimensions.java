@@ -65,7 +65,7 @@ public final class RaftDimensions {
     public static final Dimension<Boolean> SILENCE = Dimension.of("silence", false, false, false, true);
 
     /** Only in random schedules: the average time between two commands. */
-    public static final Dimension<Integer> PROPOSAL_MILLIS = Dimension.of("proposalMillis", 50, 120, 250, 600);
+    public static final Dimension<Integer> PROPOSAL_MILLIS = Dimension.of("proposalMillis", 50, 70, 120, 400);
 
     /** Only in model-based tests: whether the service proposes commands while Raft calls it. */
     public static final Dimension<Boolean> CALLBACKS = Dimension.of("proposesInCallbacks", false, false, true);

@@ -24,7 +24,7 @@ public enum RaftProfile {
     private static final ImmutableMap<RaftProfile, Dimensions> DIMENSIONS = Maps.toMap(
             List.of(values()),
             profile -> RaftDimensions.ofSchedules(profile.hasCommands(), profile.hasCompaction())
-                    .within(profile.hasCommands() ? 512 : 256));
+                    .within(profile.hasCommands() ? 256 : 128));
 
     /** The dimensions from which the schedules draw. The test of step 1A has fewer runs than the others. */
     Dimensions dimensions() {

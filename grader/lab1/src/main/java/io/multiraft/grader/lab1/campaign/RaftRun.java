@@ -79,6 +79,9 @@ public final class RaftRun extends ReplicatedRun {
     /** Workload parameter: 1 if the run ends with the checks of {@link RaftBudgets}. */
     static final String CHECK_BUDGETS = "budgetsJudged";
 
+    /** A run lasts at least this long after its faults, so that most delayed messages still arrive. */
+    private static final long MIN_MICROS_AFTER_FAULTS = 2_000_000;
+
     /** Address from which the requests with {@link #FIRST_TERM} are sent. */
     private static final Address TERM_RAISER = new Address("prelude");
 
@@ -282,7 +285,8 @@ public final class RaftRun extends ReplicatedRun {
             new RaftBudgets(simulation, group)
                     .check(schedule.workload(ENTRIES_PER_COMPACTION), schedule.workload(COMMAND_BYTES));
         }
-        simulation.runUntil(RaftSchedules.MIN_RUN_MICROS); // the monitor keeps checking meanwhile
+        simulation.runUntil(
+                schedule.faultsEndMicros() + MIN_MICROS_AFTER_FAULTS); // the monitor keeps checking meanwhile
         proposals.checkAppliedCommands();
         if (endsWithFailure()) {
             group.leader().ifPresent(this::checkFailover);

@@ -18,11 +18,8 @@ public final class RaftSchedules {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x53434845;
 
-    /** Virtual time at which all faults of a run of the usual length have ended. */
+    /** Virtual time at which all faults of a run of the usual length have ended, before its idle periods are shortened. */
     public static final long FAULTS_END_MICROS = 18_000_000;
-
-    /** Minimum duration of a run in virtual time. */
-    public static final long MIN_RUN_MICROS = 20_000_000;
 
     private static final int ROUNDS_OF_LONG_RUN = 3;
 
@@ -38,6 +35,14 @@ public final class RaftSchedules {
 
     /** Returns the schedule that belongs to {@code seed}. May be called by any thread. */
     public Schedule scheduleFor(long seed) {
+        Schedule schedule = withIdlePeriods(seed);
+        return profile.dimensions().draw(seed).get(RaftDimensions.LENGTH) == Length.LONG_RUN
+                ? schedule
+                : IdlePeriods.shorten(schedule, RaftRun.PROPOSALS_END);
+    }
+
+    /** The same schedule at its full length, for runs in which more happens than faults and commands. */
+    Schedule withIdlePeriods(long seed) {
         return JqwikThread.call(() -> createOnJqwikThread(seed));
     }
 

@@ -5,6 +5,7 @@ import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.campaign.JqwikThread;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab1.campaign.FaultGenerator;
+import io.multiraft.grader.lab1.campaign.IdlePeriods;
 import io.multiraft.grader.lab1.campaign.LastingFaults;
 import io.multiraft.grader.lab1.campaign.RaftRun;
 import io.multiraft.grader.lab2.spec.KvDimensions;
@@ -23,7 +24,7 @@ public final class KvSchedules {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4B565343;
 
-    /** Virtual time at which all faults have ended. */
+    /** Virtual time at which all faults have ended, before the idle periods are shortened. */
     public static final long FAULTS_END_MICROS = 12_000_000;
 
     /** One millisecond. All times are in microseconds. */
@@ -75,7 +76,10 @@ public final class KvSchedules {
                 FaultGenerator.randomDisk(random),
                 faults,
                 randomWorkload(situation, faults, random));
-        return situation.get(KvDimensions.SILENCE) ? schedule : LastingFaults.sometimesAddTo(schedule);
+        if (!situation.get(KvDimensions.SILENCE)) {
+            schedule = LastingFaults.sometimesAddTo(schedule);
+        }
+        return situation.get(KvDimensions.LONG_RUN) ? schedule : IdlePeriods.shorten(schedule, KvRun.SILENT_FROM);
     }
 
     /**
