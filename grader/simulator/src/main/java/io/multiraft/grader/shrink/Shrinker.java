@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Shrinks a schedule that makes a test fail: first removes faults (delta debugging, A. Zeller and R. Hildebrandt,
@@ -19,13 +20,6 @@ import java.util.Map;
  * schedule and on the code under test.
  */
 public final class Shrinker {
-
-    /** Runs a test with a candidate, that is, a schedule that may be simpler than the original one. */
-    @FunctionalInterface
-    public interface CandidateRunner {
-        /** Runs the test once with the schedule {@code candidate}. */
-        Result run(Schedule candidate);
-    }
 
     /**
      * The result of a run.
@@ -62,22 +56,27 @@ public final class Shrinker {
 
     private static final long SECOND = 1_000_000;
 
-    private final CandidateRunner runner;
+    private final Function<Schedule, Result> runner;
     private final Limits limits;
     private Schedule smallest;
     private long failedAtMicros;
     private int runs;
     private long events;
 
-    private Shrinker(Schedule failing, long failedAtMicros, CandidateRunner runner, Limits limits) {
+    private Shrinker(Schedule failing, long failedAtMicros, Function<Schedule, Result> runner, Limits limits) {
         this.runner = runner;
         this.limits = limits;
         this.smallest = failing;
         this.failedAtMicros = failedAtMicros;
     }
 
-    /** Returns the smallest schedule found that causes the same failure, which may be {@code failing} itself. */
-    public static Schedule shrink(Schedule failing, long failedAtMicros, CandidateRunner runner, Limits limits) {
+    /**
+     * Returns the smallest schedule found that causes the same failure, which may be {@code failing} itself.
+     *
+     * @param runner runs the test once with a candidate, that is, a schedule that may be simpler than the original one
+     */
+    public static Schedule shrink(
+            Schedule failing, long failedAtMicros, Function<Schedule, Result> runner, Limits limits) {
         Shrinker shrinker = new Shrinker(failing, failedAtMicros, runner, limits);
         shrinker.dropLateFaults();
 
@@ -101,7 +100,7 @@ public final class Shrinker {
                 return false;
             }
             Schedule reseeded = i == 0 ? candidate : candidate.withSeed(SimRandom.mix(smallest.seed(), i) >>> 16);
-            Result result = runner.run(reseeded);
+            Result result = runner.apply(reseeded);
             runs++;
             events += result.events();
             if (result.sameFailure()) {

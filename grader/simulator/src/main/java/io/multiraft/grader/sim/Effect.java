@@ -50,7 +50,9 @@ public sealed interface Effect {
     Optional<Runnable> begin(Simulation simulation, NodeSelector nodes);
 
     /** Describes the effect for people, in the imperative. It lasts for {@code forMicros}. */
-    String describe(long forMicros);
+    default String describe(long forMicros) {
+        return ScheduleText.of(this, forMicros).toString();
+    }
 
     /** Returns variants of this effect with one simplification each. Some of them may be equal to this effect. */
     default List<Effect> simplerVariants() {
@@ -112,11 +114,6 @@ public sealed interface Effect {
                 }
             }
         }
-
-        @Override
-        public String describe(long forMicros) {
-            return ScheduleText.of(this, forMicros).toString();
-        }
     }
 
     /**
@@ -138,11 +135,6 @@ public sealed interface Effect {
         }
 
         @Override
-        public String describe(long forMicros) {
-            return ScheduleText.of(this, forMicros).toString();
-        }
-
-        @Override
         public List<Effect> simplerVariants() {
             Stream<Effect> singleNodes = nodes.stream().map(node -> new Crash(List.of(node), survivingWritesPermille));
             return Stream.concat(Stream.of(new Crash(nodes, 0)), nodes.size() > 1 ? singleNodes : Stream.empty())
@@ -160,11 +152,6 @@ public sealed interface Effect {
                     node -> simulation.setPaused(node, true),
                     node -> simulation.setPaused(node, false));
         }
-
-        @Override
-        public String describe(long forMicros) {
-            return ScheduleText.of(this, forMicros).toString();
-        }
     }
 
     /** The clocks of the nodes run too fast or too slowly; 1000 permille is the correct speed. */
@@ -177,11 +164,6 @@ public sealed interface Effect {
                     node -> simulation.setClockRate(node, permille),
                     node -> simulation.setClockRate(node, 1000));
         }
-
-        @Override
-        public String describe(long forMicros) {
-            return ScheduleText.of(this, forMicros).toString();
-        }
     }
 
     /** Each disk sync of the nodes takes {@code syncMicros}. */
@@ -193,11 +175,6 @@ public sealed interface Effect {
                     selector.select(nodes),
                     node -> simulation.setSyncTime(node, syncMicros),
                     node -> simulation.setSyncTime(node, 0));
-        }
-
-        @Override
-        public String describe(long forMicros) {
-            return ScheduleText.of(this, forMicros).toString();
         }
     }
 
@@ -245,11 +222,6 @@ public sealed interface Effect {
         }
 
         @Override
-        public String describe(long forMicros) {
-            return ScheduleText.of(this, forMicros).toString();
-        }
-
-        @Override
         public List<Effect> simplerVariants() {
             return List.of(new Delay(from, to, method, replies, 1, delayMicros, duplicates));
         }
@@ -267,11 +239,6 @@ public sealed interface Effect {
                 simulation.network().end(this);
             });
         }
-
-        @Override
-        public String describe(long forMicros) {
-            return ScheduleText.of(this, forMicros).toString();
-        }
     }
 
     /**
@@ -287,11 +254,6 @@ public sealed interface Effect {
         @Override
         public Optional<Runnable> begin(Simulation simulation, NodeSelector nodes) {
             return Optional.of(simulation.faults().addTrigger(this));
-        }
-
-        @Override
-        public String describe(long forMicros) {
-            return ScheduleText.of(this, forMicros).toString();
         }
 
         @Override

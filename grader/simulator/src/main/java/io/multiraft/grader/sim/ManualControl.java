@@ -56,7 +56,7 @@ public final class ManualControl {
 
     /** Makes {@code simulation} throw {@link Stopped} when it is asked for more than {@code events} events. */
     public static void stopAfter(Simulation simulation, long events) {
-        simulation.stopAfter(events);
+        simulation.lastEvent = events;
     }
 
     /** The events of timers are not needed, because each node knows its timers. */
@@ -70,7 +70,7 @@ public final class ManualControl {
 
     /** Replaces each observer that the simulation has now. */
     public void wrapObservers(UnaryOperator<Observer> wrapper) {
-        simulation.wrapObservers(wrapper);
+        simulation.observers.replaceAll(wrapper);
     }
 
     /** The messages on their way, oldest first. */

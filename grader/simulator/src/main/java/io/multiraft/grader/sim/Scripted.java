@@ -38,10 +38,5 @@ public sealed interface Scripted {
             boolean isLeader, long term, long commitIndex, long lastApplied, long snapshotIndex, List<Entry> log) {}
 
     /** An entry of such a log, with its command in words and as bytes. */
-    record Entry(long term, Text command, ByteString bytes) {
-        /** An entry of which only the words are known. */
-        public Entry(long term, Text command) {
-            this(term, command, ByteString.EMPTY);
-        }
-    }
+    record Entry(long term, Text command, ByteString bytes) {}
 }

@@ -16,7 +16,6 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * A simulated run: nodes, their disks and the network in virtual time. A single thread processes the events of a queue.
@@ -34,7 +33,7 @@ public final class Simulation {
     private final SimNetwork network;
     private final Map<Address, SimNode> nodes = new LinkedHashMap<>();
     private final Map<Address, ScriptedPeer> scriptedPeers = new LinkedHashMap<>();
-    private final Observers observers = new Observers();
+    final Observers observers = new Observers();
 
     private final PriorityQueue<SimEvent> queue = new PriorityQueue<>();
     /** The queue, until a {@link ManualControl} takes over. */
@@ -47,7 +46,7 @@ public final class Simulation {
     private long nextSequence;
     private long eventCount;
     private boolean isInEvent;
-    private long lastEvent = Long.MAX_VALUE;
+    long lastEvent = Long.MAX_VALUE;
     private long lastMessageId;
 
     /** Creates a run without nodes, at virtual time 0. */
@@ -166,20 +165,12 @@ public final class Simulation {
         return isInEvent;
     }
 
-    void stopAfter(long event) {
-        lastEvent = event;
-    }
-
     /** Passes the queued events, in their order, and all later ones to {@code receiver}. */
     void divertEvents(Consumer<SimEvent> receiver) {
         newEvents = receiver;
         while (!queue.isEmpty()) {
             receiver.accept(queue.remove());
         }
-    }
-
-    void wrapObservers(UnaryOperator<Observer> wrapper) {
-        observers.replaceAll(wrapper);
     }
 
     // ---- events of nodes ------------------------------------------------------------------------------------------
