@@ -505,20 +505,21 @@ public record GradeReport(
 
         /** This failure with its first wrong action. */
         public Failure with(Optional<Mistake> first) {
-            FirstMistake found = first.map(FirstMistake::of).orElse(null);
-            return new Failure(
-                    property, layer, message, schedule, trace, picture, replay, atSeconds, atEvent, story, hint,
-                    handout, kind, rules, arguments, events, found, texts, facts);
+            return with(hint, first.map(FirstMistake::of).orElse(null), texts);
         }
 
         /** This failure with one more sentence in its hint. */
         public Failure withHintFollowedBy(Text sentence) {
             Text longer = hint == null ? sentence : Text.sentences(StoredText.or(texts.hint(), hint), sentence);
-            Texts newTexts = new Texts(texts.message(), texts.story(), stored(longer));
-            String newHint = longer.toString();
+            return with(longer.toString(), mistake, new Texts(texts.message(), texts.story(), stored(longer)));
+        }
+
+        private Failure with(String newHint, FirstMistake newMistake, Texts newTexts) {
             return new Failure(
                     property, layer, message, schedule, trace, picture, replay, atSeconds, atEvent, story, newHint,
-                    handout, kind, rules, arguments, events, mistake, newTexts, facts);
+                    handout, kind, rules, arguments, events, newMistake,
+                    newTexts,
+                    facts);
         }
 
         /** This failure without its files and its replay command, which reveal the seed. */

@@ -31,7 +31,15 @@ public sealed interface RunOutcome {
     RunTotals totals();
 
     /** What the report says about the test. */
-    GradeReport.Status status();
+    default GradeReport.Status status() {
+        return switch (this) {
+            case Passed _ -> GradeReport.Status.PASSED;
+            case Failure _ -> GradeReport.Status.FAILED;
+            case NotStarted _ -> GradeReport.Status.NOT_STARTED;
+            case NotRun _ -> GradeReport.Status.INCONCLUSIVE;
+            case GraderError _ -> GradeReport.Status.ERROR;
+        };
+    }
 
     /** Why the runs did not pass; empty if they did. */
     Text facts();
@@ -43,7 +51,11 @@ public sealed interface RunOutcome {
 
     /** The last run, which did not pass; empty if all runs passed or no single run shows the problem. */
     default Optional<LastRun> lastRun() {
-        return Optional.empty();
+        return switch (this) {
+            case FailedInRun failed -> Optional.of(failed.run());
+            case NotStarted notStarted -> Optional.ofNullable(notStarted.run());
+            default -> Optional.empty();
+        };
     }
 
     /** The property that was violated; null if none was. */
@@ -105,10 +117,6 @@ public sealed interface RunOutcome {
 
     /** All runs passed. */
     record Passed(RunTotals totals) implements RunOutcome {
-        @Override
-        public GradeReport.Status status() {
-            return GradeReport.Status.PASSED;
-        }
 
         @Override
         public Text facts() {
@@ -117,13 +125,7 @@ public sealed interface RunOutcome {
     }
 
     /** A property was violated. */
-    sealed interface Failure extends RunOutcome {
-
-        @Override
-        default GradeReport.Status status() {
-            return GradeReport.Status.FAILED;
-        }
-    }
+    sealed interface Failure extends RunOutcome {}
 
     /**
      * A run violated a property. This run can be repeated.
@@ -139,11 +141,6 @@ public sealed interface RunOutcome {
 
         FailedInRun with(Optional<Mistake> mistake) {
             return new FailedInRun(totals, property, consequences, facts, run.with(mistake.orElse(null)));
-        }
-
-        @Override
-        public Optional<LastRun> lastRun() {
-            return Optional.of(run);
         }
     }
 
@@ -172,28 +169,15 @@ public sealed interface RunOutcome {
      * if the test was not run, because the tests of an earlier lab have reached such code.
      */
     record NotStarted(RunTotals totals, Text facts, LastRun run) implements RunOutcome {
-        @Override
-        public GradeReport.Status status() {
-            return GradeReport.Status.NOT_STARTED;
-        }
 
         /** Limits {@code facts}, parts of which may come from code under test. */
         public NotStarted {
             facts = facts.limitedTo(MAX_MESSAGE_LENGTH);
         }
-
-        @Override
-        public Optional<LastRun> lastRun() {
-            return Optional.ofNullable(run);
-        }
     }
 
     /** The test was not run, for example because an earlier lab does not work yet. */
     record NotRun(Text facts) implements RunOutcome {
-        @Override
-        public GradeReport.Status status() {
-            return GradeReport.Status.INCONCLUSIVE;
-        }
 
         @Override
         public RunTotals totals() {
@@ -203,10 +187,6 @@ public sealed interface RunOutcome {
 
     /** The grader itself failed. */
     record GraderError(RunTotals totals, Text facts) implements RunOutcome {
-        @Override
-        public GradeReport.Status status() {
-            return GradeReport.Status.ERROR;
-        }
 
         /** Limits {@code facts}, parts of which may come from code under test. */
         public GraderError {
