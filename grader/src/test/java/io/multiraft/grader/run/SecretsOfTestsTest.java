@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
  */
 class SecretsOfTestsTest {
     static final TestMethod HIDDEN_TEST =
-            new TestMethod(HiddenExample.class.getName(), "nineServersElectALeader", RaftTrial.class.getName());
+            new TestMethod(HiddenExample.class.getName(), "nineServersElectALeader", RaftTrial.class.getName(), "");
 
     @Test
     void theSeedIsNotAddedToAnExceptionOfTheCode() {

@@ -3,7 +3,7 @@ package io.multiraft.grader.bench;
 
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.TemporaryCluster;
-import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.launcher.JavaOptions;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -52,7 +52,7 @@ record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) imple
         String qualifiedName = "io.multiraft.bench." + className;
         List<String> addresses = TemporaryCluster.freeAddresses(1).get(0);
         String members = String.join(",", addresses);
-        List<String> java = new ArrayList<>(List.of(JavaCommand.executable()));
+        List<String> java = new ArrayList<>(List.of(JavaOptions.executable()));
         java.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments()); // same JVM options as the labs
         WRITE_BUFFER_PROPERTIES.forEach((name, bytes) -> {
             java.add("-D" + name + "=" + bytes);

@@ -25,7 +25,8 @@ public final class JavaCommand {
      * @param options options of the JVM; later ones override earlier ones
      */
     public static List<String> of(List<String> options, String mainClass) {
-        List<String> command = new ArrayList<>(List.of(executable(), "-XX:+UseSerialGC", "-XX:-UsePerfData"));
+        List<String> command =
+                new ArrayList<>(List.of(JavaOptions.executable(), "-XX:+UseSerialGC", "-XX:-UsePerfData"));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(JavaOptions.inherited()::contains)
                 .forEach(command::add);
@@ -67,10 +68,5 @@ public final class JavaCommand {
         ProcessHandle.current().parent().ifPresent(parent -> {
             CompletableFuture<?> _ = parent.onExit().thenRun(() -> System.exit(ExitCode.INTERNAL_ERROR));
         });
-    }
-
-    /** The program {@code java} that runs this process. */
-    public static String executable() {
-        return JavaOptions.executable();
     }
 }

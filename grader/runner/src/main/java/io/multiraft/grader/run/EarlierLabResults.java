@@ -189,23 +189,13 @@ final class EarlierLabResults {
                 .findFirst()
                 .map(test -> hiddenTests.contains(test.name())
                         ? Text.of("run.step-fails-hidden-test", step.step())
-                        : describeFailure(step, test, hiddenTests));
+                        : describeFailure(step, test));
     }
 
-    /** Adds the name of the first test of {@code step} that has reached unwritten code. */
-    private static Text withCause(Text problem, GradeReport.Step step, Set<String> hiddenTests) {
-        for (GradeReport.Test test : step.tests()) {
-            if (test.status() == Status.NOT_STARTED && !hiddenTests.contains(test.name())) {
-                return Text.of("load.problem-at", problem, test.name());
-            }
-        }
-        return problem;
-    }
-
-    private static Text describeFailure(GradeReport.Step step, GradeReport.Test test, Set<String> hiddenTests) {
+    private static Text describeFailure(GradeReport.Step step, GradeReport.Test test) {
         // Only started steps get here, so a NOT_STARTED test means that the step is partly written.
         if (test.status() == Status.NOT_STARTED) {
-            return withCause(Text.of("run.step-not-finished", step.step()), step, hiddenTests);
+            return Text.of("load.problem-at", Text.of("run.step-not-finished", step.step()), test.name());
         }
         return test.failure().property() == null
                 ? Text.of("run.step-inconclusive", step.step(), test.name())

@@ -9,7 +9,7 @@ import java.util.Set;
 /** What a failed run proves, whatever other runs show. */
 final class FailureEvidence {
     /** A correct design of a lower layer can be too slow or too costly for these. */
-    private static final Set<Property> PROGRESS_AND_BUDGETS =
+    static final Set<Property> PROGRESS_AND_BUDGETS =
             Set.of(Property.LIVENESS, Property.AVAILABILITY, Property.RPC_BUDGET, Property.SIZE_BUDGET);
 
     /** Only the oracles of Raft check these, and they need nothing but its messages. */

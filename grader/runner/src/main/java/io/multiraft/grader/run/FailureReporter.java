@@ -261,11 +261,6 @@ final class FailureReporter {
                 : null;
     }
 
-    /** Deletes the files of earlier gradings of {@code test}. */
-    void deleteFiles(TestCase test) {
-        pages.delete(test.name());
-    }
-
     /**
      * Searches for a smaller schedule with which the test violates the same property. Returns its outcome, or {@code
      * failed} if there is none. Stores {@code schedule} in {@code originalFile}, and the schedule of the returned

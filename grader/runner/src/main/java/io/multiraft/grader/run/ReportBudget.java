@@ -5,7 +5,6 @@ import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.timeline.OmittedEvents;
-import java.util.Set;
 
 /**
  * How much work the report of one failure may take. It is counted in events, so that a report is the same on every
@@ -19,10 +18,6 @@ record ReportBudget(long recordedEvents, Shrinker.Limits shrinking) {
     private static final long MIN_RECORDED_EVENTS = 2_000;
     private static final Shrinker.Limits SHORT_SHRINKING = new Shrinker.Limits(200, 100_000);
 
-    /** A run that violates one of these mostly repeats itself. In other runs, any event may matter. */
-    private static final Set<Property> REPETITIVE =
-            Set.of(Property.LIVENESS, Property.AVAILABILITY, Property.RPC_BUDGET, Property.SIZE_BUDGET);
-
     /** For each of {@code count} further failures. */
     static ReportBudget sharedBy(int count) {
         return new ReportBudget(Math.max(MIN_RECORDED_EVENTS, SHARED_RECORDED_EVENTS / count), SHORT_SHRINKING);
@@ -34,8 +29,9 @@ record ReportBudget(long recordedEvents, Shrinker.Limits shrinking) {
     }
 
     OmittedEvents omittedIn(RunOutcome.FailedInRun failed) {
-        boolean repeats =
-                REPETITIVE.contains(failed.property()) || failed.consequences().contains(Property.LIVENESS);
+        // a run that lacks progress or exceeds a budget mostly repeats itself; in other runs, any event may matter
+        boolean repeats = FailureEvidence.PROGRESS_AND_BUDGETS.contains(failed.property())
+                || failed.consequences().contains(Property.LIVENESS);
         return OmittedEvents.leaving(
                 repeats ? recordedEvents : 2 * recordedEvents, failed.run().events());
     }

@@ -27,7 +27,7 @@ record Reporter(GradingRequest request, LayerCompiler compiler, Workers workers)
             case VERDICT -> verdicts;
             case FIRST_MISTAKE -> withFirstMistake(verdicts, tallies, notes, failures);
             case FULL -> {
-                tallies.forEach(tally -> failures.deleteFiles(tally.test()));
+                tallies.forEach(tally -> request.pages().delete(tally.test().name()));
                 int jobs = request.isolation().isPresent() ? 1 : request.jobs();
                 yield builder(FailureAnalyses.of(tallies, verdicts, failures, jobs))
                         .build(tallies, notes);

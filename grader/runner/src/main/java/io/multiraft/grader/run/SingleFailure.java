@@ -39,22 +39,10 @@ public record SingleFailure(TestCase test, CompiledLayers classes, RunOutcome.Fa
                 GradingRequest.of(folder, Purpose.PRACTICE, choice, Selection.of(List.of(test))),
                 Map.of(),
                 new FaultyLayerFinder(compiler, workers, RunSeeds.from(1)),
-                shrinks ? workers : withoutShrinking(workers));
+                request -> !shrinks && request instanceof RunRequest.Shrinking ? outcome : workers.execute(request));
         Tally tally = new Tally(new PlannedTest(test, choice, classes, Optional.empty()));
         tally.add(0, outcome);
         return new GradeReportBuilder(1, Set.of(), brief ? reporter::describeBriefly : reporter::analyse, compiler)
                 .build(List.of(tally), List.of());
-    }
-
-    private Workers withoutShrinking(Workers workers) {
-        return new Workers() {
-            @Override
-            public RunOutcome execute(RunRequest request) {
-                return request instanceof RunRequest.Shrinking ? outcome : workers.execute(request);
-            }
-
-            @Override
-            public void close() {}
-        };
     }
 }

@@ -11,11 +11,6 @@ package io.multiraft.grader.run;
  */
 public record TestMethod(String className, String name, String trialClass, String scenarioClasses) {
 
-    /** A test that is part of the grader. */
-    public TestMethod(String className, String name, String trialClass) {
-        this(className, name, trialClass, "");
-    }
-
     /** Whether the test is kept from students. Such tests are in a package of their own. */
     boolean hidden() {
         return className.contains(".tests.hidden.");

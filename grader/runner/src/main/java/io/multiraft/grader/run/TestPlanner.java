@@ -191,25 +191,17 @@ final class TestPlanner {
                 && Collections.disjoint(compiler.withheldSteps(layer), LabStep.namesOf(needed));
     }
 
-    /** The student's layers of earlier labs on which a test has run, lowest first. */
-    private static List<Layer> ownLowerLayers(PlannedTest planned) {
-        if (planned.outcomeWithoutRun().isPresent()) {
-            return List.of();
-        }
-        return planned.test().layers().stream()
-                .filter(layer -> !layer.belongsTo(planned.test().lab()))
-                .filter(layer -> !planned.choice().of(layer).equals(REFERENCE))
-                .toList();
-    }
-
     /** The student's lower layers for which the reference may stand in after a failure, lowest first. */
     List<Layer> replaceableLayers(PlannedTest planned) {
         TestCase test = planned.test();
-        if (test.isScenario()
+        if (planned.outcomeWithoutRun().isPresent()
+                || test.isScenario()
                 || LabStep.find(test.step()).flatMap(LabStep::extendsLayer).isPresent()) {
             return List.of();
         }
-        return ownLowerLayers(planned).stream()
+        return test.layers().stream()
+                .filter(layer -> !layer.belongsTo(test.lab()))
+                .filter(layer -> !planned.choice().of(layer).equals(REFERENCE))
                 .filter(layer -> !requested.overrides().containsKey(layer) && hasReferenceFor(layer, test))
                 .toList();
     }

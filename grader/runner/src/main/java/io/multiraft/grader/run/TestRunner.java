@@ -21,7 +21,6 @@ import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.sim.BudgetExceeded;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
-import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.tests.GradingSession;
 import io.multiraft.grader.tests.RunMetrics;
@@ -133,7 +132,7 @@ final class TestRunner {
                 request.schedule(),
                 request.failedAtMicros(),
                 candidate -> {
-                    RunOutcome outcome = runUnderSchedule(request, candidate);
+                    RunOutcome outcome = runTest(request, sessionFor(new RunInput.WithSchedule(candidate)));
                     boolean sameFailure =
                             outcome instanceof RunOutcome.Failure && outcome.property() == request.property();
                     if (sameFailure) {
@@ -146,10 +145,6 @@ final class TestRunner {
                 },
                 request.limits());
         return smallest.get();
-    }
-
-    private RunOutcome runUnderSchedule(RunRequest request, Schedule schedule) {
-        return runTest(request, sessionFor(new RunInput.WithSchedule(schedule)));
     }
 
     private RunOutcome executeTraced(RunRequest.TracedRun request) {

@@ -31,6 +31,7 @@ public interface Workers extends AutoCloseable {
         return outcome;
     }
 
+    /** Ends the processes that these workers have started. */
     @Override
-    void close();
+    default void close() {}
 }
