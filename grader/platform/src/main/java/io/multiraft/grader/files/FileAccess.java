@@ -88,12 +88,10 @@ public final class FileAccess {
 
     /** Writes any file. Creates its folder if it does not exist. */
     public static void write(Path file, byte[] content) {
-        try {
+        runUnchecked(() -> {
             Files.createDirectories(file.toAbsolutePath().getParent());
             Files.write(file, content);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        });
     }
 
     /**
@@ -132,12 +130,8 @@ public final class FileAccess {
 
     /** Deletes {@code folder} with its content, if it exists. */
     public static void deleteFolder(Path folder) {
-        try {
-            if (Files.exists(folder)) {
-                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        if (Files.exists(folder)) {
+            runUnchecked(() -> MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE));
         }
     }
 

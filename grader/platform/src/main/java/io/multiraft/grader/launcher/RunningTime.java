@@ -35,19 +35,13 @@ public final class RunningTime {
 
     private static RunningTime started() {
         RunningTime clock = new RunningTime(System::nanoTime);
-        startDaemon("running-time", () -> {
+        Thread.ofPlatform().name("running-time").daemon().start(() -> {
             while (true) {
                 LockSupport.parkNanos(TICK.toNanos());
                 clock.nanos();
             }
         });
         return clock;
-    }
-
-    private static void startDaemon(String name, Runnable work) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        thread.start();
     }
 
     /** The clock of this process. */
@@ -76,7 +70,7 @@ public final class RunningTime {
 
     /** Kills {@code process} unless {@code event} happens within {@code limit}. This method returns at once. */
     public void killUnless(TimedWait event, Duration limit, Process process) {
-        startDaemon("time-limit", () -> {
+        Thread.ofPlatform().name("time-limit").daemon().start(() -> {
             try {
                 if (!await(event, limit)) {
                     process.toHandle().destroyForcibly(); // Process.destroyForcibly would close the streams

@@ -168,13 +168,11 @@ final class IncarnationVerifier implements AutoCloseable {
 
     /** Lets {@code process} repeat the tasks, and returns the number of tasks before the first wrong digest. */
     private static int countMatchingDigests(SubmissionProcess process, List<Task> tasks) {
-        Thread sender = new Thread(() -> {
+        Thread sender = Thread.ofPlatform().daemon().start(() -> {
             process.flush();
             tasks.forEach(task -> process.send(task.incarnation().input()));
             process.flush();
         });
-        sender.setDaemon(true);
-        sender.start();
         for (int i = 0; i < tasks.size(); i++) {
             if (!readDigest(process.replies()).equals(tasks.get(i).incarnation().digest())) {
                 return i;

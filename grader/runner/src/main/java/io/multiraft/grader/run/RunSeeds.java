@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
 import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.GradingSession;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.stream.LongStream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** Derives the seed of each run of a grading. */
 public interface RunSeeds {
@@ -40,7 +40,7 @@ public interface RunSeeds {
      * not reveal it. {@code ./lab class grade} uses such a number.
      */
     static RunSeeds from(long base) {
-        RunSeeds secret = from(ByteBuffer.allocate(Long.BYTES).putLong(base).array());
+        RunSeeds secret = from(Longs.toByteArray(base));
         return new RunSeeds() {
             @Override
             public long of(String test, long number) {
@@ -65,17 +65,11 @@ public interface RunSeeds {
      * so that it is short enough to type. Its highest bit marks it as {@linkplain SimRandom#FIRST_SECRET_SEED secret}.
      */
     static RunSeeds from(byte[] secret) {
-        SecretKeySpec key = new SecretKeySpec(secret, "HmacSHA256");
+        HashFunction hmac = Hashing.hmacSha256(secret);
         return (test, number) -> {
-            try {
-                Mac mac = Mac.getInstance("HmacSHA256");
-                mac.init(key);
-                byte[] code = mac.doFinal((test + " " + number).getBytes(StandardCharsets.UTF_8));
-                return SimRandom.FIRST_SECRET_SEED
-                        + Dimensions.seedOfRun(0, number, ByteBuffer.wrap(code).getLong() >>> 16);
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException(e);
-            }
+            HashCode code = hmac.hashString(test + " " + number, StandardCharsets.UTF_8);
+            return SimRandom.FIRST_SECRET_SEED
+                    + Dimensions.seedOfRun(0, number, Longs.fromByteArray(code.asBytes()) >>> 16);
         };
     }
 }

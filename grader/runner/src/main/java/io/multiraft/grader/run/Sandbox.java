@@ -63,11 +63,8 @@ public final class Sandbox {
      * Starts all processes. Bubblewrap kills a process when the thread that started it ends, so this thread must live
      * as long as the grader.
      */
-    private static final ExecutorService STARTER = Executors.newSingleThreadExecutor(work -> {
-        Thread thread = new Thread(work, "starter-of-processes");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final ExecutorService STARTER = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("starter-of-processes").daemon().factory());
 
     private final boolean usesBubblewrap;
     private final String problem;
@@ -263,13 +260,11 @@ public final class Sandbox {
      */
     public <T> Optional<T> callWithin(Duration limit, Supplier<T> grading) {
         FutureTask<T> result = new FutureTask<>(grading::get);
-        Thread thread = new Thread(result, "isolated-grading");
+        Thread thread = Thread.ofPlatform().name("isolated-grading").daemon().start(result);
         RunningTime.TimedWait end = (timeout, unit) -> {
             unit.timedJoin(thread, timeout);
             return result.isDone();
         };
-        thread.setDaemon(true);
-        thread.start();
         try {
             if (RunningTime.clock().await(end, limit)) {
                 return Optional.of(result.get());

@@ -2,6 +2,7 @@
 package io.multiraft.grader.run;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.CompiledLayers;
@@ -60,16 +61,11 @@ final class SubmissionProcess implements AutoCloseable {
                 .map(folder -> Path.of(folder).toAbsolutePath())
                 .distinct()
                 .toList();
-        try {
-            process = sandbox.start(allOptions, List.of(SubmissionWorker.class.getName(), role), folders);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        process = FileAccess.unchecked(
+                () -> sandbox.start(allOptions, List.of(SubmissionWorker.class.getName(), role), folders));
         requests = new DataOutputStream(new BufferedOutputStream(process.getOutputStream(), 1 << 16));
         replies = new DataInputStream(new BufferedInputStream(process.getInputStream(), 1 << 16));
-        Thread guard = new Thread(this::guard, "limits-of-a-submission");
-        guard.setDaemon(true);
-        guard.start();
+        Thread.ofPlatform().name("limits-of-a-submission").daemon().start(this::guard);
         send(ByteString.copyFromUtf8(Json.toSingleLine(classes)));
         awaitStart();
     }

@@ -38,9 +38,7 @@ final class Watchdog implements AutoCloseable {
         this.progress = progress;
         this.timeouts = timeouts;
         this.onHang = onHang;
-        this.thread = new Thread(this::watch, "watchdog");
-        thread.setDaemon(true);
-        thread.start();
+        this.thread = Thread.ofPlatform().name("watchdog").daemon().start(this::watch);
     }
 
     private void watch() {

@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import com.google.common.base.Ascii;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.launcher.JavaOptions;
@@ -10,7 +11,6 @@ import io.multiraft.grader.text.Text;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -44,18 +44,11 @@ final class WorkerProcess implements AutoCloseable {
         nonce = HexFormat.of().formatHex(secret);
         List<String> command = JavaCommand.of(jvmOptions(options), Worker.class.getName());
         command.add(Integer.toString(threads));
-        try {
-            process = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        process = FileAccess.unchecked(
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD)::start);
         requests = process.outputWriter(StandardCharsets.UTF_8);
         send(nonce);
-        reader = new Thread(this::readReplies, "worker-replies");
-        reader.setDaemon(true);
-        reader.start();
+        reader = Thread.ofPlatform().name("worker-replies").daemon().start(this::readReplies);
     }
 
     /** The JVM options of each process that runs tests, followed by {@code more}. */
