@@ -68,15 +68,7 @@ public final class RunFixture {
 
     /** Workers that get their outcomes from {@code outcomes}, in this process. */
     static Workers workers(Function<RunRequest, RunOutcome> outcomes) {
-        return new Workers() {
-            @Override
-            public RunOutcome execute(RunRequest request) {
-                return outcomes.apply(request);
-            }
-
-            @Override
-            public void close() {}
-        };
+        return outcomes::apply;
     }
 
     /** Explains the failures of the student whose repository is {@code home}. */

@@ -35,11 +35,13 @@ public record SingleFailure(TestCase test, CompiledLayers classes, RunOutcome.Fa
     private GradeReport report(Path folder, Workers workers, boolean shrinks, boolean brief) {
         ImplementationChoice choice = ImplementationChoice.all("reference");
         LayerCompiler compiler = new LayerCompiler(folder);
+        Workers withoutShrinking =
+                request -> request instanceof RunRequest.Shrinking ? outcome : workers.execute(request);
         FailureReporter reporter = new FailureReporter(
                 GradingRequest.of(folder, Purpose.PRACTICE, choice, Selection.of(List.of(test))),
                 Map.of(),
                 new FaultyLayerFinder(compiler, workers, RunSeeds.from(1)),
-                request -> !shrinks && request instanceof RunRequest.Shrinking ? outcome : workers.execute(request));
+                shrinks ? workers : withoutShrinking);
         Tally tally = new Tally(new PlannedTest(test, choice, classes, Optional.empty()));
         tally.add(0, outcome);
         return new GradeReportBuilder(1, Set.of(), brief ? reporter::describeBriefly : reporter::analyse, compiler)

@@ -2,7 +2,6 @@
 package io.multiraft.grader.sim;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Empty;
 import com.google.protobuf.MessageLite;
 import io.multiraft.grader.text.Text;
 import java.util.List;
@@ -17,12 +16,7 @@ public sealed interface Scripted {
      * @param client the name of the client's lane
      * @param content the message that a real client would have sent
      */
-    record Request(Object id, String client, Text command, MessageLite content) implements Scripted {
-        /** A request of which only the words are known. */
-        public Request(Object id, String client, Text command) {
-            this(id, client, command, Empty.getDefaultInstance());
-        }
-    }
+    record Request(Object id, String client, Text command, MessageLite content) implements Scripted {}
 
     /** The node completes the request {@code id}. */
     record Result(Object id, Text command, Text outcome) implements Scripted {}
