@@ -1,18 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.spec.ShrinkPath;
 
 /** What a single run depends on, besides the test and the code under test. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-@JsonSubTypes({
-    @JsonSubTypes.Type(RunInput.Seed.class),
-    @JsonSubTypes.Type(RunInput.WithSchedule.class),
-    @JsonSubTypes.Type(RunInput.Shrunk.class)
-})
 public sealed interface RunInput {
 
     /** The seed of the run. */

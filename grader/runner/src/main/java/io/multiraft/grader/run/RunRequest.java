@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CompiledLayers;
@@ -12,13 +11,6 @@ import java.util.List;
 
 /** A request to a worker process: runs a test once or several times, on the compiled classes under test. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-@JsonSubTypes({
-    @JsonSubTypes.Type(RunRequest.Runs.class),
-    @JsonSubTypes.Type(RunRequest.SingleRun.class),
-    @JsonSubTypes.Type(RunRequest.AnalyzedRun.class),
-    @JsonSubTypes.Type(RunRequest.TracedRun.class),
-    @JsonSubTypes.Type(RunRequest.Shrinking.class)
-})
 public sealed interface RunRequest {
 
     /** The test to run. */
