@@ -11,7 +11,6 @@ import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.node.port.NodeEffect;
-import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
@@ -39,19 +38,7 @@ class SimulationTest {
     private static final int ALL_WRITES_SURVIVE = 1000;
 
     /** Every 10 ms, increments a number in its storage and sends the new number to its peer. */
-    private static final class Counter implements Node {
-        private final Address peer;
-        private final Durability durability;
-        private final boolean beforeFsync;
-        private final List<String> log;
-
-        Counter(Address peer, Durability durability, boolean beforeFsync, List<String> log) {
-            this.peer = peer;
-            this.durability = durability;
-            this.beforeFsync = beforeFsync;
-            this.log = log;
-        }
-
+    private record Counter(Address peer, Durability durability, boolean beforeFsync, List<String> log) implements Node {
         @Override
         public void start(NodeContext context, Services services) {
             services.handle(RaftServiceGrpc.getRequestVoteMethod(), request -> {
@@ -85,10 +72,12 @@ class SimulationTest {
 
     private static final DiskModel SYNC_TAKES_A_MILLISECOND = new DiskModel(1_000, 1_000);
 
+    private final List<String> log = new ArrayList<>();
+
     /** A simulation in which the left node counts and the right one replies. */
-    private static Simulation newSimulation(long seed, Durability durability, boolean beforeFsync, List<String> log) {
+    private Simulation newSimulation(long seed, Durability durability, boolean beforeFsync) {
         Simulation simulation = new Simulation(seed, NetworkModel.RELIABLE, SYNC_TAKES_A_MILLISECOND);
-        simulation.addNode(LEFT, counterFactory(RIGHT, durability, beforeFsync, log));
+        simulation.addNode(LEFT, report -> new Counter(RIGHT, durability, beforeFsync, log));
         simulation.addNode(
                 RIGHT,
                 report -> (context, services) -> services.handle(RaftServiceGrpc.getRequestVoteMethod(), request -> {
@@ -100,54 +89,48 @@ class SimulationTest {
         return simulation;
     }
 
-    private static NodeRuntime.NodeFactory counterFactory(
-            Address peer, Durability durability, boolean beforeFsync, List<String> log) {
-        return report -> new Counter(peer, durability, beforeFsync, log);
+    private static void restartLeft(Simulation simulation, int survivingWritesPermille) {
+        simulation.powerOff(simulation.node(LEFT), survivingWritesPermille);
+        simulation.powerOn(simulation.node(LEFT));
     }
 
     @Test
     void theSameSeedGivesTheSameRun() {
         Set<Long> hashes = new TreeSet<>();
         for (int i = 0; i < 3; i++) {
-            Simulation simulation = newSimulation(7, Durability.DURABLE, false, new ArrayList<>());
+            Simulation simulation = newSimulation(7, Durability.DURABLE, false);
             simulation.runUntil(1_000_000);
             hashes.add(simulation.traceHash());
         }
         assertThat(hashes).hasSize(1);
-        Simulation other = newSimulation(8, Durability.DURABLE, false, new ArrayList<>());
+        Simulation other = newSimulation(8, Durability.DURABLE, false);
         other.runUntil(1_000_000);
         assertThat(hashes).doesNotContain(other.traceHash());
     }
 
     @Test
     void messagesAreSentOnlyAfterTheirWritesAreDurable() {
-        List<String> log = new ArrayList<>();
-        Simulation simulation = newSimulation(1, Durability.DURABLE, false, log);
+        Simulation simulation = newSimulation(1, Durability.DURABLE, false);
         simulation.runUntil(10_500); // during the first sync
-        simulation.powerOff(simulation.node(LEFT), NO_WRITES_SURVIVE);
-        simulation.powerOn(simulation.node(LEFT));
+        restartLeft(simulation, NO_WRITES_SURVIVE);
         simulation.runUntil(19_000);
         assertThat(log).containsExactly("left boots with 0", "left boots with 0");
     }
 
     @Test
     void aCallBeforeFsyncDoesNotWaitForTheDisk() {
-        List<String> log = new ArrayList<>();
-        Simulation simulation = newSimulation(1, Durability.DURABLE, true, log);
+        Simulation simulation = newSimulation(1, Durability.DURABLE, true);
         simulation.runUntil(10_500);
-        simulation.powerOff(simulation.node(LEFT), NO_WRITES_SURVIVE);
-        simulation.powerOn(simulation.node(LEFT));
+        restartLeft(simulation, NO_WRITES_SURVIVE);
         simulation.runUntil(19_000);
         assertThat(log).containsExactly("left boots with 0", "left boots with 0", "right got 1");
     }
 
     @Test
     void aBatchThatIsBeingSyncedMaySurviveACrashAlthoughItsMessagesWereNotSent() {
-        List<String> log = new ArrayList<>();
-        Simulation simulation = newSimulation(1, Durability.DURABLE, false, log);
+        Simulation simulation = newSimulation(1, Durability.DURABLE, false);
         simulation.runUntil(10_500);
-        simulation.powerOff(simulation.node(LEFT), ALL_WRITES_SURVIVE);
-        simulation.powerOn(simulation.node(LEFT));
+        restartLeft(simulation, ALL_WRITES_SURVIVE);
         assertThat(log).containsExactly("left boots with 0", "left boots with 1");
     }
 
@@ -185,23 +168,19 @@ class SimulationTest {
 
     @Test
     void relaxedWritesDoNotDelayMessagesAndAreFlushedLater() {
-        List<String> log = new ArrayList<>();
-        Simulation simulation = newSimulation(1, Durability.RELAXED, false, log);
+        Simulation simulation = newSimulation(1, Durability.RELAXED, false);
         simulation.runUntil(14_000);
         assertThat(log).contains("right got 1");
-        simulation.powerOff(simulation.node(LEFT), NO_WRITES_SURVIVE);
-        simulation.powerOn(simulation.node(LEFT));
+        restartLeft(simulation, NO_WRITES_SURVIVE);
         assertThat(log).endsWith("left boots with 0");
         simulation.runUntil(36_000);
-        simulation.powerOff(simulation.node(LEFT), NO_WRITES_SURVIVE);
-        simulation.powerOn(simulation.node(LEFT));
+        restartLeft(simulation, NO_WRITES_SURVIVE);
         assertThat(log).endsWith("left boots with 1");
     }
 
     @Test
     void aCutLinkLosesNewMessagesAndMessagesInFlight() {
-        List<String> log = new ArrayList<>();
-        Simulation simulation = newSimulation(1, Durability.RELAXED, false, log);
+        Simulation simulation = newSimulation(1, Durability.RELAXED, false);
         simulation.at(10_100, () -> simulation.cut(LEFT, RIGHT));
         simulation.at(25_000, () -> simulation.heal(LEFT, RIGHT));
         simulation.runUntil(35_000);
@@ -210,8 +189,7 @@ class SimulationTest {
 
     @Test
     void aPausedNodeHandlesItsMailboxWhenItResumes() {
-        List<String> log = new ArrayList<>();
-        Simulation simulation = newSimulation(1, Durability.RELAXED, false, log);
+        Simulation simulation = newSimulation(1, Durability.RELAXED, false);
         simulation.setPaused(simulation.node(RIGHT), true);
         simulation.runUntil(45_000);
         assertThat(log).noneMatch(line -> line.startsWith("right"));
@@ -222,8 +200,7 @@ class SimulationTest {
 
     @Test
     void aDelayedMessageIsOvertakenAndADuplicatedMessageArrivesTwice() {
-        List<String> log = new ArrayList<>();
-        Simulation simulation = newSimulation(1, Durability.RELAXED, false, log);
+        Simulation simulation = newSimulation(1, Durability.RELAXED, false);
         List<Fault> faults = List.of(
                 new Fault(
                         0,
@@ -244,7 +221,7 @@ class SimulationTest {
 
     @Test
     void aFaultCanWaitForAnEvent() {
-        Simulation simulation = newSimulation(1, Durability.RELAXED, false, new ArrayList<>());
+        Simulation simulation = newSimulation(1, Durability.RELAXED, false);
         Fault crash = new Fault(0, 20_000, new Effect.Crash(List.of("subject"), 0));
         Fault when = new Fault(1_000, 50_000, new Effect.When("moment", 1, crash));
         simulation
