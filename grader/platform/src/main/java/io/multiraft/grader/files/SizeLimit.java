@@ -11,8 +11,6 @@ public final class SizeLimit {
 
     /** A write would exceed the limit. */
     public static final class ExceededException extends IOException {
-        private static final long serialVersionUID = 1L;
-
         private ExceededException(long maxBytes) {
             super(Text.format("files.output-too-large", maxBytes >> 20));
         }

@@ -45,8 +45,6 @@ public record TextFile(String text, Optional<Charset> encoding) {
 
     /** A file cannot be read as text. The message is one line that names the file and says what to do. */
     public static final class UnreadableException extends IllegalArgumentException {
-        private static final long serialVersionUID = 1L;
-
         private UnreadableException(String message) {
             super(message);
         }

@@ -5,8 +5,6 @@ import io.multiraft.grader.text.Text;
 
 /** Another process has sent data that a correct process would not send. */
 public sealed class InvalidRecordException extends RuntimeException permits RecordEndedException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Text problem;
 
     InvalidRecordException(Text problem) {

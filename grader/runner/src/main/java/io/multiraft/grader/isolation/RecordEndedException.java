@@ -8,8 +8,6 @@ import io.multiraft.grader.text.Text;
  * something else. For a {@link RepeatedIncarnation}, it is the normal end.
  */
 public final class RecordEndedException extends InvalidRecordException {
-    private static final long serialVersionUID = 1L;
-
     RecordEndedException() {
         super(Text.of("run.record-ends-early"));
     }

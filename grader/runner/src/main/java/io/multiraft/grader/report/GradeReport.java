@@ -516,8 +516,25 @@ public record GradeReport(
 
         private Failure with(String newHint, FirstMistake newMistake, Texts newTexts) {
             return new Failure(
-                    property, layer, message, schedule, trace, picture, replay, atSeconds, atEvent, story, newHint,
-                    handout, kind, rules, arguments, events, newMistake, newTexts, facts);
+                    property,
+                    layer,
+                    message,
+                    schedule,
+                    trace,
+                    picture,
+                    replay,
+                    atSeconds,
+                    atEvent,
+                    story,
+                    newHint,
+                    handout,
+                    kind,
+                    rules,
+                    arguments,
+                    events,
+                    newMistake,
+                    newTexts,
+                    facts);
         }
 
         /** This failure without its files and its replay command, which reveal the seed. */

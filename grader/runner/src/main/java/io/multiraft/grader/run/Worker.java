@@ -37,8 +37,6 @@ public final class Worker {
 
     /** The implementations that were used most recently; they are shared by all requests for the same classes. */
     private static final Map<CompiledLayers, Implementations> LOADED = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
         @Override
         protected boolean removeEldestEntry(Map.Entry<CompiledLayers, Implementations> eldest) {
             return size() > MAX_LOADED_IMPLEMENTATIONS;

@@ -44,8 +44,8 @@ final class WorkerProcess implements AutoCloseable {
         nonce = HexFormat.of().formatHex(secret);
         List<String> command = JavaCommand.of(jvmOptions(options), Worker.class.getName());
         command.add(Integer.toString(threads));
-        process = FileAccess.unchecked(
-                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD)::start);
+        process =
+                FileAccess.unchecked(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD)::start);
         requests = process.outputWriter(StandardCharsets.UTF_8);
         send(nonce);
         reader = Thread.ofPlatform().name("worker-replies").daemon().start(this::readReplies);

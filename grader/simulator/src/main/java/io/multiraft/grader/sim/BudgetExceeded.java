@@ -8,8 +8,6 @@ import io.multiraft.grader.text.Text;
  * such a run might never end.
  */
 public final class BudgetExceeded extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Text facts;
 
     BudgetExceeded(Text facts) {

@@ -38,9 +38,7 @@ public final class ManualControl {
     public record Timer(SimNode node, String name, long dueMicros) {}
 
     /** Ends the test that drives a simulation, between two events; see {@link #stopAfter}. */
-    public static final class Stopped extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
+    public static final class Stopped extends RuntimeException {}
 
     /** Takes over. Planned faults and commands are cancelled; links stay cut, and crashed nodes stay down. */
     public ManualControl(Simulation simulation) {

@@ -8,8 +8,6 @@ import java.util.Optional;
 
 /** Thrown when the code of a node throws an exception or error. It has the stack trace of the original. */
 public final class NodeFailure extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Address node;
     private final transient ThrowableSummary thrown;
     private final transient Text activity;
