@@ -287,6 +287,24 @@ class PlantedBugsTest {
                 refusesValidCommand("TIMEOUT"));
     }
 
+    @TestFactory
+    @Tag("ci")
+    Stream<DynamicTest> aRandomScheduleEndsAtTheFirstWrongMessage() {
+        return check(
+                PlantedBug::analyseBriefly,
+                new Row("a wrong prevLogTerm is a mistake of the leader")
+                        .inReference(
+                                "RaftNode", "setPrevLogTerm.log.term.prevLogIndex.", "setPrevLogTerm(log.lastTerm()")
+                        .fails("replicationUnderRandomFaults")
+                        .says("n(\\d), the leader of term \\d+, sent AppendEntries with prevLogIndex .*"
+                                + " So n(?!\\1)\\d had to reject the request\\."),
+                new Row("a candidate must not keep the term of its leader")
+                        .inReference(
+                                "RaftNode", "currentTerm\\+\\+;", "if (currentTerm == 0 || votedFor.isPresent()) $0")
+                        .fails("electionsUnderRandomFaults")
+                        .says("PROTOCOL.* n\\d requests votes in term \\d+, but it has already replied to "));
+    }
+
     private static Row refusesValidCommand(String error) {
         String refusal =
                 "if (request.getCommand().getOperation() == Operation.APPEND && group.curConfig().version() > 0)"
