@@ -147,7 +147,6 @@ final class GradeCommand extends Subcommand {
         try {
             return work.grade(request, progress);
         } catch (ImplementationException e) {
-
             if (namedTasks(work).isEmpty() || e.kind() != ImplementationException.Kind.CODE) {
                 throw e;
             }

@@ -53,7 +53,6 @@ class HostileGradingTest {
 
     @BeforeEach
     void createFilesOutsideOfTheSubmission() throws IOException {
-
         outside = Files.createDirectory(folder.resolve("outside"));
         Files.writeString(outside.resolve("victim"), "victim");
         Files.writeString(outside.resolve("secret"), SECRET);

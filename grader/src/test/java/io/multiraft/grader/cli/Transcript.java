@@ -102,7 +102,6 @@ final class Transcript {
         commandCount++;
 
         for (String line : output.replaceAll(" +", " ").lines().toList()) {
-
             if (WARNING.matcher(line).find()) {
                 unexpectedWarnings.add(new Warning(commandCount, String.join(" ", arguments), line));
             }

@@ -65,7 +65,6 @@ class SecretsOfTestsTest {
 
     @Test
     void noMessageOfARandomRunContainsItsSeed() {
-
         long seed = SimRandom.FIRST_SECRET_SEED + 123_456_789;
         ByteString field = KvRequest.newBuilder().setClientId(seed).build().toByteString();
         String encodedSeed = field.substring(1).toString(StandardCharsets.ISO_8859_1);

@@ -54,7 +54,6 @@ public record ScaleReport(
             double p99Millis,
             double busiestGroupShare,
             Bottleneck bottleneck) {
-
         Run relativeTo(Run first) {
             double ratio = Math.round(100.0 * opsPerSecond / Math.max(1, first.opsPerSecond)) / 100.0;
             return new Run(groups, clients, opsPerSecond, ratio, p50Millis, p99Millis, busiestGroupShare, bottleneck);

@@ -41,7 +41,6 @@ public abstract class LayerOptions {
 
     /** The requested implementations. */
     public final ImplementationChoice choice() {
-
         ImplementationChoice choice = ImplementationChoice.all(implementation == null ? MINE : checked(implementation));
         for (Layer layer : Layer.values()) {
             String chosen = optionFor(layer);

@@ -20,7 +20,6 @@ record HandoverSearch(Implementations code, long seed, HandoverFault fault, bool
 
     /** At least one run, in the order of the moments. If the handover fails even without a fault, only that run. */
     List<RandomSteps<?>> runs(Consumer<Simulation> onRun) {
-
         HandoverRun undisturbed = newRun(OptionalInt.empty());
         if (new RandomSteps<Void>(List.of(), () -> undisturbed).fails(onRun)) {
             return List.of(inputAt(OptionalInt.empty()));

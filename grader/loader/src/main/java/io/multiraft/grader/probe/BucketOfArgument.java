@@ -51,7 +51,6 @@ final class BucketOfArgument {
 
     /** {@link MethodCall#NO_BUCKET} if {@code argument} stands for none. */
     static int of(Object argument) {
-
         Optional<Field> field = argument == null ? Optional.empty() : FIELD.get(argument.getClass());
         try {
             return field.isPresent() ? field.get().getInt(argument) : MethodCall.NO_BUCKET;

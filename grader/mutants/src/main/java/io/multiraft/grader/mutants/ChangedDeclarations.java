@@ -50,7 +50,6 @@ final class ChangedDeclarations {
     }
 
     private static Stream<SimpleName> declaredInJava(String source) {
-
         return JavaSyntax.parse(source).getResult().stream()
                 .flatMap(unit -> unit.findAll(SimpleName.class).stream())
                 .filter(name -> isDeclaration(name.getParentNode().orElseThrow()));

@@ -99,7 +99,6 @@ public final class TaskStages {
     }
 
     private Stream<Member> membersOf(String file, String source) {
-
         List<String> lines = source.lines().toList();
         return JavaSyntax.parse(source).getResult().orElseThrow().getTypes().stream()
                 .flatMap(type -> membersOf(file, type, lines));

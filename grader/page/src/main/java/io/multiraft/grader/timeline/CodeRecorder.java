@@ -102,7 +102,6 @@ final class CodeRecorder {
         event.hasChangedState = !notes.isEmpty();
         recording.outputs().forEach(output -> describe.apply(output).ifPresent(notes::add));
         for (MethodCall call : methods) {
-
             if (call.exceptionLine() > 0) {
                 Text words = Text.of(recording.hasStoppedLoop() ? "code.stopped-here" : "code.throws");
                 notes.add(new PendingNote(

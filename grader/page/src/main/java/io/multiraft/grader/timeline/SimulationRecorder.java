@@ -574,7 +574,6 @@ final class SimulationRecorder implements RunRecorder {
         List<Integer> eventsThatExplainFailure = thrown.map(failure -> eventsExplainingFailure(lanes, failure, noticed))
                 .orElse(List.of());
         if (thrown.isPresent()) {
-
             String endText = thrown.get() instanceof Violation violation
                     ? Text.format("page.violated", violation.property())
                     : Text.format("page.run-failed");

@@ -210,7 +210,6 @@ public record GradeReport(
 
         /** This result, whose points are a bonus. */
         public Test asBonus() {
-
             return new Test(
                     name,
                     title,

@@ -57,7 +57,6 @@ public final class InteractiveRuns {
     /** Runs a test once, and returns what has ended it; empty if it has passed. */
     public static Optional<Throwable> follow(
             TestMethod test, RunInput input, Implementations code, RunRecorder recorder) {
-
         return new TestRunner(code)
                 .executeRecorded(new RunRequest.SingleRun(test, new CompiledLayers(Map.of()), input), recorder);
     }

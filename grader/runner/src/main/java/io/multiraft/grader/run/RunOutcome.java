@@ -102,7 +102,6 @@ public sealed interface RunOutcome {
             List<Text> transcript,
             ShrinkPath shrinkPath,
             Mistake mistake) {
-
         LastRun with(Mistake first) {
             return new LastRun(input, micros, events, endedByEvent, transcript, shrinkPath, first);
         }

@@ -123,7 +123,6 @@ final class TaskChecks {
      */
     private static void markUnwritten(
             List<Tally> ofStep, List<UnwrittenMethod> open, List<UnwrittenMethod> inUsedFiles) {
-
         TaskProgress progress = progressOf(ofStep);
         Optional<LabTask> unwritten = progress.firstUnfinished()
                 .filter(task -> task.isStillStub(open, inUsedFiles)

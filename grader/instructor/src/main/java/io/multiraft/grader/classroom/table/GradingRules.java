@@ -109,7 +109,6 @@ public record GradingRules(
      * @throws IllegalArgumentException if the file does not exist or is not valid
      */
     public static GradingRules read(Path file, List<String> assignments) {
-
         return new RulesFile(file, assignments).rules();
     }
 

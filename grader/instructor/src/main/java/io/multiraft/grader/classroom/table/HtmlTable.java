@@ -79,7 +79,6 @@ public final class HtmlTable {
     }
 
     private void addSubmissionTable() {
-
         html.append("<h1>Submissions</h1>\n<table>\n<tr><th>submission<th class=number>total");
         for (String lab : table.columns()) {
             html.append("<th class=number>").append(escaped(lab));

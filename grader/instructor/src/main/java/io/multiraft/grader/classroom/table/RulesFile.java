@@ -225,7 +225,6 @@ final class RulesFile {
     }
 
     private <T> Map<String, T> table(TomlValue table, Function<TomlValue, T> read) {
-
         Map<String, T> values = new LinkedHashMap<>();
         table.entries().forEach(entry -> values.put(entry.key(), read.apply(entry)));
         return values;

@@ -135,7 +135,6 @@ public final class LinearizabilityChecker {
     /** A partition and the search for its linearization. */
     private record PartitionCheck<S, I, O>(
             Model<S, I, O> model, Object partition, List<Operation<I, O>> operations, PartitionSearch<?, I, O> search) {
-
         Verdict.NotLinearizable<I, O> violation(long steps) {
             FirstViolation<I, O> first = FirstViolation.find(
                     model.specialisedFor(operations), operations, Math.max(MIN_FIRST_VIOLATION_STEPS, search.steps()));

@@ -103,13 +103,13 @@ public class FaultGenerator {
         return draw(kinds, 1 + random.nextInt(14), random);
     }
 
-    /**
-     * Chooses up to five kinds at random. Then draws up to ten times from these kinds; each draw gives one or more
-     * faults.
-     */
     private List<Fault> randomDirectedFaults(int nodes, SimRandom random) {
-        List<RandomGenerator<List<Fault>>> kinds =
-                directedKindsByGroupSize.computeIfAbsent(nodes, size -> generators(directedKinds(size)));
+        return drawFromFew(
+                directedKindsByGroupSize.computeIfAbsent(nodes, size -> generators(directedKinds(size))), random);
+    }
+
+    /** Chooses up to five of the {@code kinds}, and draws up to ten times from them. Each draw gives one or more faults. */
+    public static List<Fault> drawFromFew(List<RandomGenerator<List<Fault>>> kinds, SimRandom random) {
         List<RandomGenerator<List<Fault>>> chosenKinds = new ArrayList<>();
         for (int i = random.nextInt(5); i >= 0; i--) {
             chosenKinds.add(kinds.get(random.nextInt(kinds.size())));
@@ -117,7 +117,7 @@ public class FaultGenerator {
         return draw(chosenKinds, 1 + random.nextInt(10), random);
     }
 
-    public static List<Fault> draw(List<RandomGenerator<List<Fault>>> kinds, int draws, SimRandom random) {
+    private static List<Fault> draw(List<RandomGenerator<List<Fault>>> kinds, int draws, SimRandom random) {
         Random jqwikRandom = new Random(random.nextLong());
         List<Fault> faults = new ArrayList<>();
         for (int i = 0; i < draws; i++) {

@@ -248,7 +248,6 @@ final class PreVoteRules implements Observer {
     @Override
     public void onDeliver(Message message) {
         if (!message.isReply() || !message.methodName().equals("PreVote")) {
-
             return;
         }
         replyReceivedAt = n1.now();

@@ -80,7 +80,6 @@ public final class RaftCases {
     }
 
     private static List<Case> of(RaftTestProfile profile) {
-
         List<List<RaftStep>> traffic = List.of(
                 List.of(),
                 List.of(PROPOSE),

@@ -78,7 +78,6 @@ final class ReadRules implements Observer {
     @Override
     public void onDeliver(Message message) {
         if (message.isReply() && !message.methodName().endsWith("Vote")) {
-
             answeredRequestAt.merge(message.from(), message.request().sentMicros(), Math::max);
         }
     }

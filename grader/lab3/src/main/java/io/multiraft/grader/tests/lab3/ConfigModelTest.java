@@ -373,7 +373,6 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
      */
     private void catchUp(int count) {
         for (int i = 0; i < count && n2.executedCount < n1.executedCount; i++) {
-
             ExecutedCommand next = log.get(n2.executedCount);
             ConfigReply reply = parse(n2.execute(next.command()).reply());
             n2.executedCount++;

@@ -46,17 +46,11 @@ final class ShardFaultGenerator {
         this.profile = profile;
     }
 
-    /**
-     * Chooses up to five kinds of faults at random, and generates the faults of one run from these kinds.
-     */
+    /** The faults of one run. */
     List<Fault> randomFaults(List<Long> gids, int nodesPerGroup, SimRandom random) {
         List<RandomGenerator<List<Fault>>> allGenerators = generatorsByDeployment.computeIfAbsent(
                 new Deployment(gids, nodesPerGroup), _ -> FaultGenerator.generators(kinds(gids, nodesPerGroup)));
-        List<RandomGenerator<List<Fault>>> chosenGenerators = new ArrayList<>();
-        for (int i = random.nextInt(5); i >= 0; i--) {
-            chosenGenerators.add(allGenerators.get(random.nextInt(allGenerators.size())));
-        }
-        return FaultGenerator.draw(chosenGenerators, 1 + random.nextInt(10), random);
+        return FaultGenerator.drawFromFew(allGenerators, random);
     }
 
     /** A group or the config servers are down, or a group cannot reach the others, for {@code forMicros}. */

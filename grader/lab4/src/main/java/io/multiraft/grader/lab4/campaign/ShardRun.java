@@ -194,7 +194,6 @@ public final class ShardRun extends StoreRun {
     }
 
     private void awaitMigration(Text problem) {
-
         awaitWhileProgressing(
                 problem, system.loops().guard(system::queryIsMigrationComplete, () -> despiteRecovery(problem)));
     }

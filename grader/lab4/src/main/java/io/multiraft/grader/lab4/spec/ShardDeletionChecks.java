@@ -115,7 +115,6 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
     }
 
     void awaitDeletedCopies(NeighbourGroup neighbour) {
-
         require(
                 test.repeatUntil(
                         () -> unconfirmedDeletion(neighbour).isEmpty(),

@@ -417,7 +417,6 @@ public final class ShardModelTest extends SimulatedTest<ShardStep> {
 
     /** In some runs, creates a situation to which random steps lead too seldom. The group serves all buckets. */
     private void createRareSituation() {
-
         if (rareSituation == 0) {
             administrator.leaveAll(); // the next owner then asks before the group has heard of it
             handovers.awaitSettled();

@@ -233,7 +233,6 @@ public final class ShardStageInputs {
     // ==== 4A =========================================================================================================
 
     private void addPolling() {
-
         add(TOGGLE_COMMITS, Wait.FOR_RETRY, ALL_JOIN, AWAIT_PROPOSAL, Wait.FOR_RETRY);
         add(TOGGLE_COMMITS, ALL_JOIN, AWAIT_PROPOSAL, ELECT_OTHER, ELECT_SERVER, AWAIT_PROPOSAL);
         add(TOGGLE_COMMITS, ALL_JOIN, AWAIT_PROPOSAL, Wait.FOR_TIMEOUT, ELECT_SERVER, AWAIT_PROPOSAL);

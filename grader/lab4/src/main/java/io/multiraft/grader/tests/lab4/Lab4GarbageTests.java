@@ -241,7 +241,6 @@ final class Lab4GarbageTests {
 
     @Graded(step = "4D", points = 2, rules = "4D.1 4D.6 4D.8", runs = 6)
     void aBucketIsDeletedOnlyAfterTheNextOwnerHasIt(ShardTrial trial) {
-
         ShardCluster cluster = withBucketsInGroup1(trial.cluster(List.of(1L, 2L), 4, SMALL_CHUNKS_AND_LOGS));
         StoreClient client = clientThatWroteAllBuckets(cluster);
         fillFirstBuckets(cluster, client, 4);

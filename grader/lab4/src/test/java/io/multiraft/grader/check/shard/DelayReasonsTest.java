@@ -38,7 +38,6 @@ class DelayReasonsTest {
 
     @Test
     void saysWhetherABucketWasRequestedAndWhatTheReplyWas() {
-
         simulation.addNode(
                 OLD_OWNER,
                 report -> (context, services) -> services.handle(
