@@ -92,7 +92,7 @@ final class Lab3ServiceTests {
                 ConfigCommands.join(groups(1)),
                 ConfigCommands.join(groups(2)),
                 ConfigCommands.join(groups(3)),
-                ConfigCommands.join(groups(1000, 1001, 5_000_000_000L)),
+                ConfigCommands.join(groups(1000, 1001, 1002)),
                 ConfigCommands.move(3, 1000),
                 ConfigCommands.move(4, 1000),
                 ConfigCommands.move(4, 1000),
@@ -100,7 +100,8 @@ final class Lab3ServiceTests {
                 ConfigCommands.joinWithoutRebalance(groups(7)),
                 ConfigCommands.move(0, 7),
                 ConfigCommands.leave(List.of(7L)),
-                ConfigCommands.leave(List.of(1L, 3L, 1000L, 5_000_000_000L)),
+                ConfigCommands.join(groups(5_000_000_000L)),
+                ConfigCommands.leave(List.of(1L, 3L, 1000L, 1002L, 5_000_000_000L)),
                 ConfigCommands.join(groups(9, 8, 4, 2, 11, 12, 13, 14, 15, 16, 17, 18)),
                 ConfigCommands.leave(List.of(8L)));
         long version = 0;
