@@ -155,7 +155,7 @@ class BytecodeScannerTest {
                     Object a(java.math.BigInteger n) { return n.parallelMultiply(n); } | A.java:3 uses BigInteger.parallelMultiply
                     Object a() { return java.util.stream.Gatherers.mapConcurrent(2, x -> x); } | A.java:3 uses Gatherers.mapConcurrent
                     Object a() { return IO.readln(); }                     | A.java:3 uses IO.readln
-            # Of the libraries and the framework, only the listed members are allowed.
+                    # Of the libraries and the framework, only the listed members are allowed.
                     Object a() { return io.multiraft.raft.rpc.RequestVoteReply.getDescriptor(); } | A.java:3 uses RequestVoteReply.getDescriptor: a node must not use reflection
                     Object a(com.google.protobuf.Message m) { return m.getAllFields(); } | A.java:3 uses Message.getAllFields: a node must not use reflection
                     Object a(io.multiraft.raft.rpc.RequestVoteReply m) { return m.getAllFields(); } | A.java:3 uses RequestVoteReply.getAllFields: a node must not use
