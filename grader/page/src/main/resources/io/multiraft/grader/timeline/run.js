@@ -233,7 +233,7 @@ export class Run {
     const operation = this.operationAt(index);
     return [
       request && !textOf('cause') && !textOf('apply')?.includes(request) && say('call-arrives', { content: request }),
-      operation?.to === index && operation.result && !marks.length && `${operation.text} → ${operation.result}`,
+      operation?.to === index && !marks.length && [operation.text, operation.result].filter(Boolean).join(' → '), // the checker's text includes the result
       ...marks.filter((mark) => !isImplied[mark.kind]).map((mark) => mark.text),
       this.answersOf(index),
       ...new Set(sent.map((each) => this.#wordsOfSending(each))),
