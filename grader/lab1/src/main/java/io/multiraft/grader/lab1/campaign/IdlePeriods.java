@@ -9,6 +9,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Shortens the periods of a schedule in which there is no fault. A group recovers from a fault within about a second.
@@ -24,13 +26,13 @@ public final class IdlePeriods {
 
     private final List<Omission> omissions = new ArrayList<>();
 
-    private IdlePeriods(List<Fault> faults, long faultsEnd) {
+    /** {@code busyPeriods} has the end of each period by its start. */
+    private IdlePeriods(SortedMap<Long, Long> busyPeriods) {
         long busyUntil = 0;
-        for (Fault fault : faults) {
-            omitMostOf(busyUntil, fault.atMicros());
-            busyUntil = Math.max(busyUntil, endOf(fault));
+        for (Map.Entry<Long, Long> period : busyPeriods.entrySet()) {
+            omitMostOf(busyUntil, period.getKey());
+            busyUntil = Math.max(busyUntil, period.getValue());
         }
-        omitMostOf(busyUntil, faultsEnd);
     }
 
     /**
@@ -43,9 +45,15 @@ public final class IdlePeriods {
                 .filter(fault -> fault.atMicros() < schedule.faultsEndMicros())
                 .sorted(Comparator.comparingLong(Fault::atMicros))
                 .toList();
-        IdlePeriods idle = new IdlePeriods(faults, schedule.faultsEndMicros());
+        long commandsEnd = schedule.workload(endOfCommands);
+        SortedMap<Long, Long> busyPeriods = new TreeMap<>();
+        faults.forEach(fault -> busyPeriods.merge(fault.atMicros(), endOf(fault), Math::max));
+        // a silence that begins in an idle period must not be left out with it
+        busyPeriods.putIfAbsent(commandsEnd, commandsEnd);
+        busyPeriods.put(schedule.faultsEndMicros(), schedule.faultsEndMicros());
+        IdlePeriods idle = new IdlePeriods(busyPeriods);
         Map<String, Long> workload = new HashMap<>(schedule.workload());
-        workload.put(endOfCommands, idle.newTimeOf(schedule.workload(endOfCommands)));
+        workload.put(endOfCommands, idle.newTimeOf(commandsEnd));
         return new Schedule(
                 schedule.seed(),
                 schedule.nodes(),

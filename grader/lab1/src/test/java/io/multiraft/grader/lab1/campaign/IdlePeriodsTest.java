@@ -52,6 +52,12 @@ class IdlePeriodsTest {
     }
 
     @Test
+    void aSilenceLongAfterTheLastFaultStays() {
+        assertThat(shorten(schedule(12_000, 6_000, pause(500, 500))))
+                .isEqualTo(schedule(2_000, 1_500, pause(500, 500)));
+    }
+
+    @Test
     void aFaultAfterTheEndIsLeftOutAndALongOneEndsWithTheOthers() {
         Schedule drawn = schedule(12_000, 12_000, pause(11_000, 3_000), pause(15_000, 100));
 
