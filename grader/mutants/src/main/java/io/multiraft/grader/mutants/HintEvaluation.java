@@ -41,17 +41,14 @@ import java.util.stream.Stream;
  * hint, the page, the size and the events of the story, and the language of all these.
  */
 public final class HintEvaluation {
-    /** In each lab, at least this share of the hints must be right, and of the first rules of the reports. */
-    private static final double MIN_RIGHT_SHARE = 0.9;
+    /** In each lab, at least this share of the reports must have the right rule, have the right hint, and be short. */
+    private static final double MIN_SHARE_OF_LAB = 0.9;
 
     /** Over several labs, at least this share of the first rules must be right. */
     private static final double MIN_RIGHT_RULE_SHARE = 0.95;
 
     /** A longer list of rules that may be broken helps nobody. */
     private static final int MAX_NAMED_RULES = 2;
-
-    /** In each lab, at least this share of the first failures must be short. */
-    private static final double MIN_SHORT_SHARE = 0.9;
 
     /** How well a hint fits a mutant. */
     public enum Fit {
@@ -168,9 +165,9 @@ public final class HintEvaluation {
         }
 
         private boolean isMostlyHelpful() {
-            return holdsFor(MIN_RIGHT_SHARE, Result::hasRightRule)
-                    && holdsFor(MIN_RIGHT_SHARE, result -> result.fit == Fit.RIGHT)
-                    && holdsFor(MIN_SHORT_SHARE, Result::hasShortStory);
+            return holdsFor(MIN_SHARE_OF_LAB, Result::hasRightRule)
+                    && holdsFor(MIN_SHARE_OF_LAB, result -> result.fit == Fit.RIGHT)
+                    && holdsFor(MIN_SHARE_OF_LAB, Result::hasShortStory);
         }
 
         private boolean holdsFor(double share, Predicate<Result> condition) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.campaign;
 
+import static io.multiraft.grader.lab1.campaign.FaultGenerator.MS;
+
 import io.multiraft.grader.check.raft.RaftTriggerEvents;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
@@ -28,7 +30,6 @@ public enum OptionalStepsSchedules {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4F505449;
 
-    private static final long MS = FaultGenerator.MS;
     private static final RaftSchedules BASE = new RaftSchedules(RaftProfile.COMPACTION);
 
     /** Returns the schedule that belongs to {@code seed}. May be called by any thread. */

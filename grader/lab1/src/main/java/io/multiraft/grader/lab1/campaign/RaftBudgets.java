@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.campaign;
 
+import static io.multiraft.grader.spec.SimulatedTest.SECOND;
+
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.multiraft.grader.check.Efficiency;
@@ -15,8 +17,6 @@ import io.multiraft.node.Address;
 
 /** Checks that a group that has recovered from its faults comes to rest: it sends little, and stores little. */
 final class RaftBudgets implements Observer {
-    private static final long SECOND = 1_000_000;
-
     /** 1D 1: how many calls of compact a server may be behind, if it has been a leader that postponed them. */
     private static final long POSTPONED_COMPACTIONS = 12;
 

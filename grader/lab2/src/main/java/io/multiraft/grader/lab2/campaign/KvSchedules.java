@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.campaign;
 
+import static io.multiraft.grader.lab1.campaign.FaultGenerator.MS;
+
 import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.campaign.JqwikThread;
 import io.multiraft.grader.campaign.Situation;
@@ -26,9 +28,6 @@ public final class KvSchedules {
 
     /** Virtual time at which all faults have ended, before the idle periods are shortened. */
     public static final long FAULTS_END_MICROS = 12_000_000;
-
-    /** One millisecond. All times are in microseconds. */
-    private static final long MS = 1_000;
 
     /** About the length of the token with which each value begins. */
     private static final long TOKEN_BYTES = 6;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab3.campaign;
 
+import static io.multiraft.grader.lab1.campaign.FaultGenerator.MS;
+
 import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.campaign.JqwikThread;
 import io.multiraft.grader.campaign.ScheduledRun;
@@ -27,9 +29,6 @@ import java.util.Map;
 public final class ConfigSchedules {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x434F4E46;
-
-    /** One millisecond. All times are in microseconds. */
-    private static final long MS = 1_000;
 
     private final boolean hasCrashesAndCompaction;
     private final Dimensions dimensions;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.campaign;
 
+import static io.multiraft.grader.lab1.campaign.FaultGenerator.MS;
+
 import io.multiraft.grader.campaign.JqwikThread;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.campaign.Situation;
@@ -26,9 +28,6 @@ public final class ShardSchedules {
 
     /** Longer than the deadline of a client's command, and of a query for a configuration. */
     private static final long OUTAGE_MICROS = 14_000_000;
-
-    /** One millisecond. All times are in microseconds. */
-    private static final long MS = 1_000;
 
     private final ShardProfile profile;
     private final ShardFaultGenerator faultGenerator;
