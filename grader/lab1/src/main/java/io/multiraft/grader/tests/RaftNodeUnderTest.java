@@ -24,6 +24,7 @@ import io.multiraft.grader.lab1.campaign.ReplicaGroup;
 import io.multiraft.grader.lab1.spec.Peer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.SimNode;
@@ -52,7 +53,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -605,9 +605,6 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         Map.Entry<Long, Long> start = earlyElectionStarts.higherEntry(electionTerm);
         return start == null
                 ? Text.EMPTY
-                : Text.of(
-                        "raft.unexpected-election",
-                        String.format(Locale.ROOT, "%.3f", start.getValue() / 1e6),
-                        start.getKey());
+                : Text.of("raft.unexpected-election", ScheduleText.seconds(start.getValue()), start.getKey());
     }
 }

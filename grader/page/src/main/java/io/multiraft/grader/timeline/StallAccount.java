@@ -13,6 +13,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.describe.MessageLabels;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
@@ -25,7 +26,6 @@ import io.multiraft.shard.rpc.ShardRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -251,6 +251,6 @@ record StallAccount(
     }
 
     private static String seconds(Message message) {
-        return String.format(Locale.ROOT, "%.3f", message.sentMicros() / 1e6);
+        return ScheduleText.seconds(message.sentMicros());
     }
 }

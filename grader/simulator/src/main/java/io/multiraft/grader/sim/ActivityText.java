@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.sim;
 
+import static io.multiraft.grader.sim.ScheduleText.seconds;
+
 import io.multiraft.grader.text.Text;
 import java.util.Comparator;
-import java.util.Locale;
 import java.util.Map;
 
 /** Explains why a node makes no progress: what it sent last, whom it has not replied to, and what it waits for. */
@@ -66,9 +67,5 @@ final class ActivityText {
                 .map(request ->
                         Text.of("sim.unanswered", request.methodName(), request.from(), seconds(request.sentMicros())))
                 .orElse(Text.EMPTY);
-    }
-
-    private static String seconds(long micros) {
-        return String.format(Locale.ROOT, "%.3f", micros / 1e6);
     }
 }

@@ -12,6 +12,11 @@ import java.util.stream.Stream;
 public final class ScheduleText {
     private ScheduleText() {}
 
+    /** A virtual time as findings state it: in seconds with three decimals, without the unit. */
+    public static String seconds(long micros) {
+        return String.format(Locale.ROOT, "%.3f", micros / 1e6);
+    }
+
     /** Returns a line for the servers and their network, then a line for each fault, ordered by start time. */
     public static List<Text> lines(Schedule schedule) {
         Text setup = Text.of("sim.setup", schedule.nodes(), network(schedule.network()));

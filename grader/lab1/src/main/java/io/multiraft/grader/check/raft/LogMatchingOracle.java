@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
@@ -12,7 +13,6 @@ import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -164,7 +164,7 @@ final class LogMatchingOracle extends RaftOracle {
     private static Text timeOf(Message earlier, Message current) {
         boolean hasRestarted =
                 earlier.from().equals(current.from()) && earlier.senderIncarnation() != current.senderIncarnation();
-        String seconds = String.format(Locale.ROOT, "%.3f", earlier.sentMicros() / 1e6);
+        String seconds = ScheduleText.seconds(earlier.sentMicros());
         Text restart = hasRestarted ? Text.of("raft.restarted-between", current.from()) : Text.EMPTY;
         return Text.sentences(Text.of("raft.sent-at", seconds, earlier.sentEvent()), restart);
     }

@@ -7,6 +7,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab1.campaign.LastingFaults.Failure;
 import io.multiraft.grader.lab1.campaign.LastingFaults.Setback;
 import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -319,7 +319,7 @@ public abstract class ReplicatedRun extends ScheduledRun {
         }
         return stoppedServer
                 .map(server -> Text.of("raft.server-stopped", server))
-                .orElse(Text.of("raft.faults-ended", String.format(Locale.ROOT, "%.3f", healedAtMicros / 1e6)));
+                .orElse(Text.of("raft.faults-ended", ScheduleText.seconds(healedAtMicros)));
     }
 
     /** A measure of progress. If it does not reach a new maximum for a long time, the system is stalled. */

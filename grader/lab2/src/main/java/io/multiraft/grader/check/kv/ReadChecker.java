@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.kv;
 
+import io.multiraft.grader.sim.ScheduleText;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.multiraft.grader.check.Property;
@@ -17,7 +18,6 @@ import io.multiraft.node.Address;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -77,17 +77,13 @@ public final class ReadChecker implements Observer {
             if (firstUnconfirmedRead.isEmpty() && !isConfirmedSince(arrival)) {
                 firstUnconfirmedRead = Optional.of(Text.of(
                         "kv.read-not-confirmed",
-                        seconds(message.sentMicros()),
+                        ScheduleText.seconds(message.sentMicros()),
                         message.from(),
                         message.to(),
-                        seconds(arrival),
+                        ScheduleText.seconds(arrival),
                         simulation.eventCount()));
             }
         }
-    }
-
-    private static String seconds(long micros) {
-        return String.format(Locale.ROOT, "%.3f", micros / 1e6);
     }
 
     /** Whether a majority has confirmed some server since then. A later leader may commit a read that goes through the log. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import io.multiraft.grader.sim.ScheduleText;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.Message;
@@ -11,7 +12,6 @@ import io.multiraft.shard.rpc.KeyValue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -38,7 +38,7 @@ public final class ChunkTraffic implements Observer {
                     Iterables.concat(chunk.getRecordsList(), chunk.getSessionsList())
                             .forEach(record -> count(message, chunk, record));
                     if (sentRecords - distinctRecords() > repeatedBefore && surplusChunks.size() < MAX_LISTED_CHUNKS) {
-                        String seconds = String.format(Locale.ROOT, "%.3f", message.sentMicros() / 1e6);
+                        String seconds = ScheduleText.seconds(message.sentMicros());
                         surplusChunks.add(Text.of("shard.surplus-chunk", FieldText.ofData(chunk.getCursor()), seconds));
                     }
                 });

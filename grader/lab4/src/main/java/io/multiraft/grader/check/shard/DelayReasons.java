@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.check.Awaited;
 import io.multiraft.grader.check.GroupRequests;
 import io.multiraft.grader.check.LastRequests;
@@ -14,7 +15,6 @@ import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -45,7 +45,7 @@ public final class DelayReasons {
             return Text.of("shard.cut-off");
         }
         return hasStoppedPolling(servers)
-                ? Text.of("shard.no-queries", String.format(Locale.ROOT, "%.3f", lastQueryMicros(servers) / 1e6))
+                ? Text.of("shard.no-queries", ScheduleText.seconds(lastQueryMicros(servers)))
                 : Text.EMPTY;
     }
 
