@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.kv;
 
-import io.multiraft.grader.sim.ScheduleText;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.ErrorCode;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
-import io.multiraft.grader.sim.ScheduleText;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.KeyValue;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
-import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.check.Awaited;
 import io.multiraft.grader.check.GroupRequests;
 import io.multiraft.grader.check.LastRequests;
@@ -9,6 +8,7 @@ import io.multiraft.grader.check.LastRequests.Exchange;
 import io.multiraft.grader.check.LastRequests.Progress;
 import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
