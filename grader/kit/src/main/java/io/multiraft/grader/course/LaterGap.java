@@ -23,6 +23,11 @@ public record LaterGap(Text description, List<StackTraceElement> callers) {
     /** The kind if the method is the student's own, so that only its step is known. */
     public static final String OWN_METHOD = "tasks.own-gap";
 
+    /** Whether a finding of this {@code kind} is such a call. */
+    public static boolean isKind(String kind) {
+        return KIND.equals(kind) || OWN_METHOD.equals(kind);
+    }
+
     /** Empty unless {@code thrown} or its cause comes from such a method, and {@code test} is part of a check. */
     public static Optional<LaterGap> reachedBy(String test, Throwable thrown) {
         Throwable reason = thrown instanceof TodoException ? thrown : thrown.getCause();

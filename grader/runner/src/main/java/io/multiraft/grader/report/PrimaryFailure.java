@@ -4,6 +4,7 @@ package io.multiraft.grader.report;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.course.LaterGap;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.GradeReport.Test;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ public final class PrimaryFailure {
     private static final int NO_TASK = Integer.MAX_VALUE;
     private static final Comparator<Test> CLEAREST_FIRST = Comparator.comparing(
                     (Test test) -> test.failure().wasSkipped())
+            .thenComparing(PrimaryFailure::reachedGap)
             .thenComparing(test -> test.kind() == TestKind.RANDOMIZED)
             .thenComparing(test -> size(test).isShort() ? 0 : size(test).words())
             .thenComparing(Test::kind, Comparator.nullsLast(Comparator.naturalOrder()))
@@ -72,7 +74,7 @@ public final class PrimaryFailure {
         List<Test> ofTask =
                 failed.stream().filter(test -> taskOf(test) == firstTask).toList();
         return ofTask.stream()
-                .filter(test -> test.kind() == TestKind.TASK && !test.failure().wasSkipped())
+                .filter(test -> test.kind() == TestKind.TASK && !test.failure().wasSkipped() && !reachedGap(test))
                 .findFirst()
                 .or(() -> ofTask.stream().min(CLEAREST_FIRST));
     }
@@ -90,6 +92,9 @@ public final class PrimaryFailure {
         if (taskOf(test) != taskOf(chosen)) {
             return taskOf(test) < taskOf(chosen);
         }
+        if (reachedGap(chosen)) {
+            return true;
+        }
         if (chosen.kind() == TestKind.TASK) {
             return false;
         }
@@ -99,6 +104,11 @@ public final class PrimaryFailure {
         return kind == chosen.kind()
                 && (kind != TestKind.SINGLE_RULE
                         || distanceFromCause(chosen.failure().property()) > 0);
+    }
+
+    /** A call of an unwritten method shows that something went wrong before, but not what. */
+    private static boolean reachedGap(Test test) {
+        return LaterGap.isKind(test.failure().kind());
     }
 
     private static StorySize size(Test test) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.LaterGap;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.text.Text;
 import java.util.List;
@@ -62,6 +63,17 @@ final class PrimaryFailureTest {
     }
 
     @Test
+    void aBrokenRuleComesBeforeTheCallOfAnUnwrittenMethod() {
+        Text call = Text.of(LaterGap.OWN_METHOD, "Replicator.onRejection", "1B", "go back");
+        GradeReport.Test gap = failedTest("gap", "1B", TestKind.TASK, new Finding(Property.CRASH, call));
+
+        assertThat(primaryFailure(gap, failedTest("cause", "1B", TestKind.MODEL_BASED, Property.LOG_MATCHING)))
+                .isEqualTo("cause");
+        assertThat(PrimaryFailure.canReplace("cause", TestKind.MODEL_BASED, gap))
+                .isTrue();
+    }
+
+    @Test
     void storedResultsWithoutKindsAreComparedBySize() {
         assertThat(primaryFailure(explained("longer", null, "two words"), explained("brief", null, "word")))
                 .isEqualTo("brief");
@@ -95,12 +107,12 @@ final class PrimaryFailureTest {
     }
 
     private static GradeReport.Test failedTest(String name, String step, TestKind kind, Property property) {
-        GradeReport.Failure failure = GradeReport.Failure.of(
-                new Finding(property, Text.verbatim("facts")),
-                "raft",
-                GradeReport.Failure.Run.NONE,
-                Text.verbatim("hint"),
-                "handout");
+        return failedTest(name, step, kind, new Finding(property, Text.verbatim("facts")));
+    }
+
+    private static GradeReport.Test failedTest(String name, String step, TestKind kind, Finding finding) {
+        GradeReport.Failure failure =
+                GradeReport.Failure.of(finding, "raft", GradeReport.Failure.Run.NONE, Text.verbatim("hint"), "handout");
         return new GradeReport.Test(name, name, 1, 0, Status.FAILED, 1, 1, 1, 1, Map.of(), "", failure, step, kind, 0);
     }
 }
