@@ -90,8 +90,8 @@ class RulesTest {
     @Test
     void eachRuleIsQuotedWholeInBothLanguages() {
         for (Rule rule : RULES) {
-            assertThat(rule.words(ENGLISH)).as(rule.id()).matches("(?!.*(<sub>|\\]\\())[^|*`]+[.:)]");
-            assertThat(rule.words(CHINESE)).as(rule.id()).matches("(?!.*(<sub>|\\]\\())[^|*`]+[。：）]");
+            assertThat(rule.words(ENGLISH)).as(rule.id()).matches("(?!.*(<sub>|\\]\\())[^|*`]+[.)]");
+            assertThat(rule.words(CHINESE)).as(rule.id()).matches("(?!.*(<sub>|\\]\\())[^|*`]+[。）]");
             assertThat(rule.table(CHINESE)).as(rule.id()).hasSameSizeAs(rule.table(ENGLISH));
             assertThat(rule.limits(CHINESE)).as(rule.id()).hasSameSizeAs(rule.limits(ENGLISH));
         }
