@@ -71,6 +71,14 @@ class ChangeOracleTest {
     }
 
     @Test
+    void oneByteAmongManyZerosIsFoundByItsOffset() {
+        n1.apply(2, put("a", "\0".repeat(16)));
+
+        assertThatThrownBy(() -> n2.apply(2, put("a", "\0".repeat(11) + "\1" + "\0".repeat(4))))
+                .hasMessageContaining("The values first differ at offset 11.");
+    }
+
+    @Test
     void longValuesAreShownWhereTheyDiffer() {
         n1.apply(2, put("a", "x".repeat(999) + "1"));
 
