@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /**
  * Shortens the periods of a schedule in which there is no fault. A group recovers from a fault within about a second.
  * After that it only repeats the same messages, which costs most of the events of a run and reveals nothing new. The
- * faults keep their order and their durations, and those that overlap keep their distance.
+ * faults keep their order and their durations. Those that overlap keep their distance, unless one waits for a trigger event.
  */
 public final class IdlePeriods {
     /** A longer period is shortened to a length between this one and half of it. */

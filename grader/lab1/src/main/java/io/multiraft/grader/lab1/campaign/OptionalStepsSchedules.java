@@ -34,7 +34,7 @@ public enum OptionalStepsSchedules {
 
     /** Returns the schedule that belongs to {@code seed}. May be called by any thread. */
     public Schedule scheduleFor(long seed) {
-        Schedule base = BASE.withIdlePeriods(seed);
+        Schedule base = BASE.unshortenedScheduleFor(seed);
         SimRandom random = SimRandom.of(seed, RANDOM_STREAM);
         int nodes = this == MEMBERSHIP ? Math.max(3, base.nodes()) : base.nodes();
         Map<String, Long> workload = new LinkedHashMap<>(base.workload());

@@ -35,20 +35,21 @@ public final class RaftSchedules {
 
     /** Returns the schedule that belongs to {@code seed}. May be called by any thread. */
     public Schedule scheduleFor(long seed) {
-        Schedule schedule = withIdlePeriods(seed);
-        return profile.dimensions().draw(seed).get(RaftDimensions.LENGTH) == Length.LONG_RUN
+        Situation situation = profile.dimensions().draw(seed);
+        Schedule schedule = JqwikThread.call(() -> create(seed, situation));
+        return situation.get(RaftDimensions.LENGTH) == Length.LONG_RUN
                 ? schedule
                 : IdlePeriods.shorten(schedule, RaftRun.PROPOSALS_END);
     }
 
-    /** The same schedule at its full length, for runs in which more happens than faults and commands. */
-    Schedule withIdlePeriods(long seed) {
-        return JqwikThread.call(() -> createOnJqwikThread(seed));
+    /** The same schedule with all its idle periods, for runs in which more happens than faults and commands. */
+    Schedule unshortenedScheduleFor(long seed) {
+        Situation situation = profile.dimensions().draw(seed);
+        return JqwikThread.call(() -> create(seed, situation));
     }
 
-    private Schedule createOnJqwikThread(long seed) {
+    private Schedule create(long seed, Situation situation) {
         SimRandom random = SimRandom.of(seed, RANDOM_STREAM);
-        Situation situation = profile.dimensions().draw(seed);
         int nodes = situation.get(RaftDimensions.SERVERS);
         List<Fault> faults = new ArrayList<>(faultGenerator.randomFaults(nodes, random));
         long faultsEnd = FAULTS_END_MICROS;
