@@ -41,8 +41,8 @@ public final class OptionalStepsCluster extends RaftCluster {
     }
 
     @Override
-    String ruleOfHeartbeats() {
-        return hasChangedMembers ? "1G.5" : super.ruleOfHeartbeats();
+    String ruleOfRecipients() {
+        return hasChangedMembers ? "1G.5" : super.ruleOfRecipients();
     }
 
     /** From now on, every server gets a command in each {@code interval}. */

@@ -180,20 +180,28 @@ public class RaftCluster extends ServerGroup {
             int previous = next;
             next = leader().filter(leader -> leader != previous).orElse(nextReachable(previous));
         }
-        Text facts = Text.of("raft.command-not-applied", TIMEOUT_MICROS / 1_000_000, serverCount);
+        throw new Violation(
+                Property.LIVENESS,
+                Text.sentences(
+                        Text.of("raft.command-not-applied", TIMEOUT_MICROS / 1_000_000, serverCount),
+                        explainForgottenServers(requestsBefore, leaders, serverCount),
+                        state(),
+                        explainStall()));
+    }
+
+    /** Names the servers to which the {@code leaders} have sent nothing, if the others are fewer than {@code needed}. */
+    private Text explainForgottenServers(Map<Integer, Long> requestsBefore, Set<Integer> leaders, int needed) {
         List<Address> forgotten = requestsBefore.keySet().stream()
                 .filter(node -> !leaders.contains(node) && requestsSentTo(node) == requestsBefore.get(node))
                 .map(this::address)
                 .toList();
-        if (!leaders.isEmpty() && requestsBefore.size() - forgotten.size() < serverCount) {
-            Text cause = Text.of("raft.servers-not-called", Text.list(forgotten));
-            facts = Text.sentences(facts, cause.breaking(ruleOfHeartbeats()));
-        }
-        throw new Violation(Property.LIVENESS, Text.sentences(facts, state(), explainStall()));
+        return !leaders.isEmpty() && requestsBefore.size() - forgotten.size() < needed
+                ? Text.of("raft.servers-not-called", Text.list(forgotten)).breaking(ruleOfRecipients())
+                : Text.EMPTY;
     }
 
     /** The rule that says to which servers a leader must send requests. */
-    String ruleOfHeartbeats() {
+    String ruleOfRecipients() {
         return "1A.12";
     }
 
