@@ -67,7 +67,7 @@ import java.util.stream.IntStream;
  * shows how to write their requests.
  */
 public final class RaftNodeUnderTest extends SystemUnderTest {
-    /** 1B 7: how long a server may take to apply an entry that it could commit. */
+    /** 1B.7: how long a server may take to apply an entry that it could commit. */
     public static final Duration APPLY_TIMEOUT = RaftLimits.timeOf(RaftLimits.APPLY_DELAY);
 
     private static final Address NODE = RaftHarness.address(1);

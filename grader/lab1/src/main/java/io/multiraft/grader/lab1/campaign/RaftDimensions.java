@@ -16,7 +16,7 @@ import java.util.List;
  * several times is more frequent; expensive values are rare.
  */
 public final class RaftDimensions {
-    /** 1D 1: how many entries a server may keep although it was asked to compact them. */
+    /** 1D.1: how many entries a server may keep although it was asked to compact them. */
     public static final int TRAILING_ENTRIES = (int) RaftLimits.KEPT_ENTRIES.value();
 
     /** Numbers at which a byte, a varint, a decimal place, a short or an int rolls over. */

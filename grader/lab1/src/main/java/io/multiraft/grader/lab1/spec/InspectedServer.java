@@ -129,7 +129,7 @@ final class InspectedServer implements Node {
         raft.start(new WriteObservingContext(context, this::countBytesWritten), services);
     }
 
-    /** 1D 1: a server may keep some entries, or all since the previous call. A leader may postpone even more. */
+    /** 1D.1: a server may keep some entries, or all since the previous call. A leader may postpone even more. */
     private void compact() {
         long previous = mayBeCompactedUpTo;
         mayBeCompactedUpTo = machine.appliedIndex();

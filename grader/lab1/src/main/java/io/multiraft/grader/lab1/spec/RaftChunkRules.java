@@ -167,7 +167,7 @@ final class RaftChunkRules {
                 && chunk.getLastIncludedIndex() == newestIndex;
     }
 
-    /** 1D 4: a server that has the entries need not install anything; the leader will tell it to commit them. */
+    /** 1D.4: a server that has the entries need not install anything; the leader will tell it to commit them. */
     private void install(InstallSnapshotRequest chunk, boolean hasEntries) {
         long index = chunk.getLastIncludedIndex();
         installedIndex = Math.max(installedIndex, index);

@@ -176,7 +176,7 @@ final class RaftElectionRules {
         }
     }
 
-    /** 1A 4: a candidate may give up an election that it cannot win, or that has taken too long. */
+    /** 1A.4: a candidate may give up an election that it cannot win, or that has taken too long. */
     private void followResignation() {
         boolean hasLost = groupSize - refusals.size() < n1.majority();
         if (hasLost) {

@@ -108,7 +108,7 @@ record RaftFinalChecks(
         if (extras.constantReads()) {
             examineConstantReads();
         }
-        // 1B 15: now all late rejections are obsolete
+        // 1B.15: now all late rejections are obsolete
         while (isLeader() && scriptedFollowers.hasLateReplies()) {
             scriptedFollowers.deliverLateReply(Pick.FIRST);
         }
@@ -122,7 +122,7 @@ record RaftFinalChecks(
         awaitFollowers(this::followersAreUpToDate);
     }
 
-    /** 1B 14: without a new command, a leader can commit only if its last entry is of its own term. */
+    /** 1B.14: without a new command, a leader can commit only if its last entry is of its own term. */
     private boolean followersHaveWhatIsDue() {
         long due = n1.log().lastTerm() == n1.term()
                 ? n1.log().lastIndex()
@@ -144,7 +144,7 @@ record RaftFinalChecks(
     }
 
     /**
-     * 1B 9 and 1D 11: a majority is enough to commit a command. The other followers reply only to AppendEntries. So if
+     * 1B.9 and 1D.11: a majority is enough to commit a command. The other followers reply only to AppendEntries. So if
      * one of them needs a snapshot, the leader waits for its reply to the first chunk.
      */
     private void examineMajority() {

@@ -30,7 +30,6 @@ import java.util.function.Consumer;
  *
  * <p>The specification leaves some things open: when exactly a timer fires, when a leader sends entries, when it
  * commits them. In these cases, the judge accepts what the server does, within the limits that the handout sets.
- * Comments such as "1B 5" refer to the rules in the handouts, here to rule 5 of step 1B.
  *
  * <p>This class hands each event to the rules that it concerns.
  */

@@ -215,7 +215,7 @@ final class RaftLeaderRules {
                 : Text.of("raft-spec.other-entry-term", index, term, n1.log().term(index));
     }
 
-    /** Step 1B, and 1D 8: limits the size of the entries or records in a request, unless there is only one. */
+    /** Step 1B, and 1D.8: limits the size of the entries or records in a request, unless there is only one. */
     <T> void checkPayload(String rpc, List<T> items, ToIntFunction<T> size) {
         int bytes = items.stream().mapToInt(size).sum();
         int limit = n1.options().maxPayloadBytes();
@@ -224,7 +224,7 @@ final class RaftLeaderRules {
         requireEfficiency(items.size() <= 1 || bytes <= limit, Property.SIZE_BUDGET, facts);
     }
 
-    /** 1B 15: nextIndex is always higher than matchIndex, even after a stale reply. */
+    /** 1B.15: nextIndex is always higher than matchIndex, even after a stale reply. */
     private void checkNotAlreadyAcknowledged(String follower, long prev, long last) {
         boolean hasJustAcknowledged = lastMatchAt.getOrDefault(follower, -1L) == n1.nowMicros();
         long acknowledged = hasJustAcknowledged ? matchIndexBefore.get(follower) : matchIndex.get(follower);

@@ -51,7 +51,7 @@ final class RaftLogRules {
     /** The log when the number of written bytes was last checked. */
     private LogModel savedLog = LogModel.EMPTY;
 
-    /** 1B 3: after a rejection because of a conflict, the log without the conflicting entry, which is permitted too. */
+    /** 1B.3: after a rejection because of a conflict, the log without the conflicting entry, which is permitted too. */
     private Optional<LogModel> withoutConflict = Optional.empty();
 
     /** The rule that decides what the log is after the request that the server is handling, if there is one. */
@@ -120,7 +120,7 @@ final class RaftLogRules {
         }
     }
 
-    /** A leader needs at most one no-op in its term, see 2D 1. */
+    /** A leader needs at most one no-op in its term, see 2D.1. */
     private void appendNoOp() {
         requireEfficiency(
                 termsWithNoOp.add(n1.term()),
@@ -257,7 +257,7 @@ final class RaftLogRules {
         return Text.sentences(facts, demand.breaking(n1.logHistory().rules(expected.rule())));
     }
 
-    /** 1B 5: the conflict hint is optional, and so is its conflict_term. */
+    /** 1B.5: the conflict hint is optional, and so is its conflict_term. */
     private void checkHint(LogModel log, long prevLogIndex, AppendEntriesReply reply) {
         long hintTerm = reply.getConflictTerm();
         long index = reply.getConflictIndex();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Executes {@link RaftStep.FinishWork}: no other traffic may keep a leader from its work (1B 14, 1D 9 and 12, 2D 3). */
+/** Executes {@link RaftStep.FinishWork}: no other traffic may keep a leader from its work (1B.14, 1D.9 and 1D.12, 2D.3). */
 record RaftProgressCheck(
         RaftModelTest test,
         JudgedServer n1,

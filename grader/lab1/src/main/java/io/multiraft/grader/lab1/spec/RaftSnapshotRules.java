@@ -125,11 +125,11 @@ final class RaftSnapshotRules {
         }
     }
 
-    /** 1D 9: a leader resends a lost chunk. It resends earlier chunks only if the follower asks for them. */
+    /** 1D.9: a leader resends a lost chunk. It resends earlier chunks only if the follower asks for them. */
     private void checkOffset(String follower, InstallSnapshotRequest chunk) {
         long now = n1.nowMicros();
         SentChunk last = lastChunks.get(follower);
-        // a leader may have closed the snapshot because its log sufficed (1D 12), and need it again after a compaction
+        // a leader may have closed the snapshot because its log sufficed (1D.12), and need it again after a compaction
         long compactedUpTo = n1.server().mayBeCompactedUpTo();
         boolean continues = last != null
                 && last.isOfSameSnapshot(chunk)

@@ -101,7 +101,7 @@ final class RaftSpecification {
      */
     record Hint(long conflictTerm, long conflictIndex) {}
 
-    /** 1B 5: the hint of a follower with {@code log}, which has no matching entry at {@code prevLogIndex}. */
+    /** 1B.5: the hint of a follower with {@code log}, which has no matching entry at {@code prevLogIndex}. */
     static Hint hint(LogModel log, long prevLogIndex) {
         return prevLogIndex < 0 || prevLogIndex > log.lastIndex()
                 ? new Hint(0, log.lastIndex() + 1)
@@ -109,7 +109,7 @@ final class RaftSpecification {
     }
 
     /**
-     * 1B 5: whether a hint says nothing false about {@code log}. Implementations name different entries, and a leader
+     * 1B.5: whether a hint says nothing false about {@code log}. Implementations name different entries, and a leader
      * must check with the next request anyway whether the logs match.
      */
     static boolean isTrueHint(LogModel log, long prevLogIndex, Hint hint) {

@@ -42,9 +42,8 @@ import java.util.stream.Stream;
  * Compares the client under test, {@code c1}, with {@link ClientSpecification}: each request that it sends, each result
  * that it reports, and how long it takes.
  *
- * <p>Comments such as "2B 14" refer to the rules in the handouts, here to rule 14 of step 2B. These rules leave some
- * things open: the first server, the server after a TIMEOUT, whether a late reply to an earlier attempt counts, and the
- * exact times. A finding names only the rules of the {@link TestedClient}.
+ * <p>The rules leave some things open: the first server, the server after a TIMEOUT, whether a late reply to an earlier
+ * attempt counts, and the exact times. A finding names only the rules of the {@link TestedClient}.
  */
 final class ClientJudge implements Observer {
 
@@ -220,7 +219,7 @@ final class ClientJudge implements Observer {
         return cluster.countConfigsSince(0);
     }
 
-    /** 2B 14: one command at a time, in order. */
+    /** 2B.14: one command at a time, in order. */
     private void checkOrder(ClientCommand command) {
         Optional<Text> result = command.result().map(ClientCommand::describe);
         require(
@@ -234,7 +233,7 @@ final class ClientJudge implements Observer {
                 () -> Text.of("kv-spec.client-out-of-order", command.name(), current.name()));
     }
 
-    /** 2B 12 and 13: the client id stays the same, and only a new command gets a new, higher sequence number. */
+    /** 2B.12 and 2B.13: the client id stays the same, and only a new command gets a new, higher sequence number. */
     private void checkNumbers(ClientCommand command, KvRequest request) {
         Text name = command.name();
         long id = request.getClientId();
@@ -270,7 +269,7 @@ final class ClientJudge implements Observer {
                         : Text.of("kv-spec.client-reuses-sequence", command.name(), sequence, highest));
     }
 
-    /** 4A 12: a command goes to the group that owns the bucket in the newest configuration that the client has. */
+    /** 4A.12: a command goes to the group that owns the bucket in the newest configuration that the client has. */
     private void checkGroup(ClientCommand command, Attempt attempt) {
         require(cluster.permits(command.command(), attempt.server()), PROTOCOL, () -> {
             long gid = cluster.groupOf(attempt.server()).gid();
@@ -280,7 +279,7 @@ final class ClientJudge implements Observer {
         });
     }
 
-    /** 2B 16 and 4A 13: the next command for a group goes first to the server that has returned the last result. */
+    /** 2B.16 and 4A.13: the next command for a group goes first to the server that has returned the last result. */
     private void checkFirstServer(ClientCommand command, Attempt attempt) {
         Group receiver = cluster.groupOf(attempt.server());
         long gid = receiver.gid();
@@ -295,7 +294,7 @@ final class ClientJudge implements Observer {
     }
 
     /**
-     * 2B 15 and 4A shard-client: the client must try another server after a NOT_LEADER without a useful leader hint, and in lab 4
+     * 2B.15 and 4A.shard-client: the client must try another server after a NOT_LEADER without a useful leader hint, and in lab 4
      * also after a TIMEOUT.
      */
     private void checkNextServer(ClientCommand command, Attempt attempt) {
@@ -318,7 +317,7 @@ final class ClientJudge implements Observer {
     }
 
     /**
-     * 2B 16 and 17, 4A 14: a request may immediately follow a hint or a newer configuration. But on average, a client
+     * 2B.16 and 2B.17, 4A.14: a request may immediately follow a hint or a newer configuration. But on average, a client
      * may send only two requests per backoff.
      */
     private void checkPace(ClientCommand command, Attempt attempt) {
@@ -346,7 +345,7 @@ final class ClientJudge implements Observer {
         }
     }
 
-    /** 2B 15: if no server replies, the client does not stay with one of them, and leaves none out. */
+    /** 2B.15: if no server replies, the client does not stay with one of them, and leaves none out. */
     private void checkAllServersAreTried(ClientCommand command) {
         List<String> servers =
                 cluster.groupOf(command.lastAttempt().orElseThrow().server()).servers();
@@ -443,7 +442,7 @@ final class ClientJudge implements Observer {
 
     /**
      * Whether the client may have sent the latest attempt because of a leader hint. If so, the client must wait before
-     * it follows another hint (2B 16).
+     * it follows another hint (2B.16).
      */
     private static boolean mayResultFromHint(ClientCommand command, Attempt latest) {
         List<Attempt> attempts = command.attempts();
@@ -508,7 +507,7 @@ final class ClientJudge implements Observer {
                 .equals(Optional.of(result));
     }
 
-    /** 2B 18 and 19: compares a result with the replies that the client had received. */
+    /** 2B.18 and 2B.19: compares a result with the replies that the client had received. */
     void judgeResult(ClientCommand command) {
         KvResult result = command.result().orElseThrow();
         if (result instanceof KvResult.GaveUp gaveUp) {
@@ -594,9 +593,9 @@ final class ClientJudge implements Observer {
         long maxPause = client.maxPause().value() + immediately;
         Attempt last = command.lastAttempt().orElse(null);
         if (last == null) {
-            // 4A 14: a client that has waited for a configuration may first finish its pause
+            // 4A.14: a client that has waited for a configuration may first finish its pause
             boolean hasWaited = groupKnownSince > command.startMicros() + backoff;
-            // 2B 14: a client may also keep the backoff between two commands
+            // 2B.14: a client may also keep the backoff between two commands
             long limit = hasWaited ? maxPause : backoff + client.startDelay().value();
             require(
                     idle <= limit,
@@ -623,7 +622,7 @@ final class ClientJudge implements Observer {
             lastActivity = now; // waiting for the config servers does not count as idle time
             return;
         }
-        // 2B 17: the pauses may grow up to a limit; in lab 4, waiting for a configuration makes even the first one grow
+        // 2B.17: the pauses may grow up to a limit; in lab 4, waiting for a configuration makes even the first one grow
         long pause = attemptsWithoutResult > 1 || client == TestedClient.OF_LAB_4 ? maxPause : 0;
         require(
                 idle <= attemptTimeout + Math.max(attemptTimeout, pause),

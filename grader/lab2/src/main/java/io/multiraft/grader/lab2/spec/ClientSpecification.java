@@ -18,9 +18,9 @@ public final class ClientSpecification {
     enum Reaction {
         /** The reply contains the result. */
         REPORT_RESULT,
-        /** 2B 16: the reply names another server as the leader. The client must try that one. */
+        /** 2B.16: the reply names another server as the leader. The client must try that one. */
         FOLLOW_HINT,
-        /** 2B 17: the client must send the command again, after the backoff. */
+        /** 2B.17: the client must send the command again, after the backoff. */
         RETRY,
         /** Trying again is useless. */
         GIVE_UP
@@ -44,7 +44,7 @@ public final class ClientSpecification {
         };
     }
 
-    /** 2B 18 and 19: the result that a reply contains, if there is one. */
+    /** 2B.18 and 2B.19: the result that a reply contains, if there is one. */
     public static Optional<KvResult> result(Operation operation, KvReply reply) {
         return switch (reply.getError()) {
             case OK ->

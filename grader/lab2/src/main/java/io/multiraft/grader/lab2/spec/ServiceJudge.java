@@ -47,9 +47,8 @@ import java.util.function.Consumer;
  * Compares the replicated service under test with {@link ServiceSpecification}: the outcomes of all requests, when they
  * complete, the data of each member, and the compaction of the log.
  *
- * <p>Comments such as "2A 3" refer to the rules in the handouts, here to rule 3 of step 2A. These rules leave some
- * things open. A member may answer a duplicate from the session or through the log. A deposed leader may complete its
- * requests immediately, or wait until it knows what was committed in their place.
+ * <p>The rules leave some things open. A member may answer a duplicate from the session or through the log. A deposed
+ * leader may complete its requests immediately, or wait until it knows what was committed in their place.
  */
 final class ServiceJudge {
 
@@ -172,12 +171,12 @@ final class ServiceJudge {
     private static boolean isDecided(ServiceRequest request) {
         GroupMember member = request.member();
         if (request.entry().isPresent()) {
-            return member.appliedIndex() >= request.index() && !request.isReplaced(); // 2A 2, 5 and 6, 2C 7
+            return member.appliedIndex() >= request.index() && !request.isReplaced(); // 2A.2, 2A.5 and 2A.6, 2C.7
         }
         if (!request.arrival().atLeader() || request.wasRejected()) {
-            return true; // 2A 3 and 4
+            return true; // 2A.3 and 2A.4
         }
-        return request.method() == Method.READ && !member.hasPendingReadIndex(); // 2D 5
+        return request.method() == Method.READ && !member.hasPendingReadIndex(); // 2D.5
     }
 
     /** Judges all new outcomes, and describes them. */
@@ -259,7 +258,7 @@ final class ServiceJudge {
         }
     }
 
-    /** 2A 2 and 3: only a server that is not the leader, or has lost its leadership, returns NotLeader. */
+    /** 2A.2 and 2A.3: only a server that is not the leader, or has lost its leadership, returns NotLeader. */
     private void judgeNotLeader(ServiceRequest request, Outcome.NotLeader outcome, boolean isLeader) {
         String member = request.member().address().text();
         String ruleOfLeader = isApplied(request, request.member().appliedIndex()) ? "2A.5" : ruleOfNotLeader(request);
@@ -427,7 +426,7 @@ final class ServiceJudge {
                 permitted.add(group.executions(index).get(position).outcome());
             }
         }
-        // 2D 5 and 7: a read returns a state that contains everything that was committed when it arrived
+        // 2D.5 and 2D.7: a read returns a state that contains everything that was committed when it arrived
         for (long index = request.arrival().commitIndex(); isDirectRead(request) && index <= applied; index++) {
             permitted.add(specification.read(group.state(index), command.command()));
         }
@@ -524,7 +523,7 @@ final class ServiceJudge {
         }
     }
 
-    /** 2B 8 to 11: each scope contains one session for each client that has executed a command there. */
+    /** 2B.8 to 2B.11: each scope contains one session for each client that has executed a command there. */
     void countSessions(ServiceNode node, GroupMember member) {
         ServiceState expected = member.group().state(member.appliedIndex());
         for (long scope : specification.scopes()) {
@@ -557,7 +556,7 @@ final class ServiceJudge {
                 : Text.of("kv-spec.no-value", reply.getError());
     }
 
-    /** 2A 6: a request adds at most one entry to the log, which is not much larger than its command. */
+    /** 2A.6: a request adds at most one entry to the log, which is not much larger than its command. */
     void checkProposals(GroupMember member) {
         ProposalTracker proposals = member.proposals();
         long ownEntries = OWN_ENTRIES_PER_TERM.value() * member.termsLed();
@@ -593,7 +592,7 @@ final class ServiceJudge {
         return member.bytesSinceCompaction() > LOG_RATIO.value() * options.compactAfterBytes();
     }
 
-    /** 2C 3 and 4: each server compacts its log, but not more often than necessary. */
+    /** 2C.3 and 2C.4: each server compacts its log, but not more often than necessary. */
     void checkCompaction(GroupMember member) {
         long limit = options.compactAfterBytes();
         long kept = member.bytesSinceCompaction();

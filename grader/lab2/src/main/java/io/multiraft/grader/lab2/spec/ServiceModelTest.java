@@ -456,7 +456,7 @@ public final class ServiceModelTest extends SimulatedTest<ServiceStep> {
         simulation.powerOn(node);
         run(MILLI);
         record(Text.of("kv-spec.restarts", member.address(), member.appliedIndex()));
-        // 2C 1: the server may go back to an earlier state, as long as its log still has the entries after it
+        // 2C.1: the server may go back to an earlier state, as long as its log still has the entries after it
         long recovered = member.appliedIndex();
         require(
                 recovered <= applied,
@@ -475,7 +475,7 @@ public final class ServiceModelTest extends SimulatedTest<ServiceStep> {
         }
     }
 
-    /** 2C 5: a snapshot may be older than the state, but must reach up to the beginning of the log. */
+    /** 2C.5: a snapshot may be older than the state, but must reach up to the beginning of the log. */
     private void takeSnapshot(GroupMember source) {
         closeSnapshot(source);
         record(Text.of("kv-spec.takes-snapshot", source.address()));
@@ -494,7 +494,7 @@ public final class ServiceModelTest extends SimulatedTest<ServiceStep> {
                         index));
     }
 
-    /** 2C 5: Raft reads a snapshot while it sends it, and the server applies further entries meanwhile. */
+    /** 2C.5: Raft reads a snapshot while it sends it, and the server applies further entries meanwhile. */
     private void closeSnapshot(GroupMember source) {
         if (source.hasOpenSnapshot()) {
             List<Long> changed = new ArrayList<>();
@@ -624,7 +624,7 @@ public final class ServiceModelTest extends SimulatedTest<ServiceStep> {
         optionally("commit", () -> commit(ALL_ENTRIES, ALL_ENTRIES));
     }
 
-    /** 2B 9: each scope gets the sessions of the next one. They replace older sessions that were used just before. */
+    /** 2B.9: each scope gets the sessions of the next one. They replace older sessions that were used just before. */
     private void mergeAllScopes(GroupMember leader) {
         for (int scope = 0; scope < situation.scopes().size(); scope++) {
             Pick target = new Pick(scope);
@@ -632,7 +632,7 @@ public final class ServiceModelTest extends SimulatedTest<ServiceStep> {
         }
     }
 
-    /** 2C 3: duplicates are not executed, but they take up space in the log like all other entries. */
+    /** 2C.3: duplicates are not executed, but they take up space in the log like all other entries. */
     private void fillLogWithDuplicates(GroupMember leader) {
         put(leader, Pick.FIRST, Value.AT_LIMIT);
         for (int copy = 1; copy < situation.commandsThatOverfillLog(); copy++) {

@@ -16,8 +16,7 @@ import java.util.Optional;
 /**
  * What the commands of a replicated store do, as functions: the numbered rules of the handout of lab 2 that describe
  * the effect of a committed command. A function takes the state before the command, and returns the state after it and
- * the outcome. {@link ServiceJudge} checks when a request completes, and what may happen to it before. A comment such
- * as {@code 2B 1} refers to rule 1 of step 2B.
+ * the outcome. {@link ServiceJudge} checks when a request completes, and what may happen to it before.
  *
  * @param limits the longest key and the longest value
  * @param scopes all scopes in which clients can have sessions; several if the application is a {@link ScopedStore}
@@ -50,10 +49,10 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
 
     // ==== 2B: exactly once ===========================================================================================
 
-    /** 2B 1: executes a committed command, unless the client's session shows that it is a duplicate. */
+    /** 2B.1: executes a committed command, unless the client's session shows that it is a duplicate. */
     Execution apply(ServiceState before, LoggedCommand logged) {
         if (logged.sequence() == 0) {
-            return execute(before, logged.command()); // 2B 7
+            return execute(before, logged.command()); // 2B.7
         }
         Optional<Outcome> known = duplicate(before, logged);
         if (known.isPresent()) {
@@ -63,7 +62,7 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
         if (!execution.isRecorded()) {
             return execution;
         }
-        Session session = new Session(logged.sequence(), execution.outcome()); // 2B 3: also if it is an error
+        Session session = new Session(logged.sequence(), execution.outcome()); // 2B.3: also if it is an error
         return new Execution(
                 execution.next().withSession(sessionKey(logged), session), execution.outcome(), true, execution.rule());
     }
@@ -73,7 +72,7 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
                 && ServiceJudge.decode(replied.reply()).getError() != ErrorCode.OK;
     }
 
-    /** 2B 1: the outcome of a command that is not newer than the last one of the same client; empty if it is newer. */
+    /** 2B.1: the outcome of a command that is not newer than the last one of the same client; empty if it is newer. */
     Optional<Outcome> duplicate(ServiceState state, LoggedCommand logged) {
         Session last = state.sessions().get(sessionKey(logged));
         if (logged.sequence() == 0 || last == null || logged.sequence() > last.sequence()) {
@@ -82,14 +81,14 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
         return Optional.of(logged.sequence() == last.sequence() ? last.outcome() : new Outcome.Superseded());
     }
 
-    /** 2B 8: a client has a separate session in each scope. */
+    /** 2B.8: a client has a separate session in each scope. */
     private SessionKey sessionKey(LoggedCommand logged) {
         return new SessionKey(hasScopes() ? ScopedStore.scopeOf(logged.command(), scopes) : 0, logged.clientId());
     }
 
     // ==== 2A: the store ==============================================================================================
 
-    /** 2A 8: executes a command on the state after all earlier commands. */
+    /** 2A.8: executes a command on the state after all earlier commands. */
     private Execution execute(ServiceState before, KvCommand command) {
         if (hasScopes() && ScopedStore.changesScope(command)) {
             return changeScope(before, command);
