@@ -19,6 +19,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.submission.StudentCode;
+import io.multiraft.grader.testing.Programs;
 import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.StoredText;
 import io.multiraft.grader.text.Text;
@@ -141,15 +142,7 @@ final class Instructor {
           GIT_COMMITTER_DATE=$1 git -c user.name=A -c user.email=a@example.org -c commit.gpgsign=false commit -qm "$1"
         }
         """;
-        return FileAccess.unchecked(() -> {
-            Process process = new ProcessBuilder("bash", "-ec", functions + script)
-                    .directory(folder.toFile())
-                    .redirectErrorStream(true)
-                    .start();
-            String output = SampleFiles.text(process.getInputStream().readAllBytes());
-            assertThat(process.onExit().join().exitValue()).as(output).isZero();
-            return output;
-        });
+        return FileAccess.unchecked(() -> Programs.run(0, folder, "bash", "-ec", functions + script));
     }
 
     /** Commits code that earns these {@code points} to {@code repository}, at a time in March such as {@code 07T12:00}. */

@@ -13,6 +13,7 @@ import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.testing.Programs;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -132,10 +133,8 @@ class ReferenceDetectorTest {
         Jar content = Jar.of(PublishedReference.jar(HOME, FIRST, Map.of()));
         FileAccess.write(
                 jar, content.without(name -> name.endsWith("Quorum.class")).toBytes());
-        new ProcessBuilder("git", "init", labs.toString()).start().waitFor();
-        new ProcessBuilder("git", "-C", labs.toString(), "add", "-f", ".")
-                .start()
-                .waitFor();
+        Programs.git(labs, "init");
+        Programs.git(labs, "add", "-f", ".");
         FileAccess.write(jar, content.toBytes());
 
         assertThat(new LeakSearch(HOME, labs, note -> {}).leaks()).isEmpty();
