@@ -7,19 +7,16 @@ import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.GroupView;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
-import io.multiraft.node.NodeContext;
-import io.multiraft.node.TraceEvent;
-import io.multiraft.storage.Storage;
+import io.multiraft.node.ForwardingNodeContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 
 /** A context in virtual time, in which a test says what each server replies to {@code Describe}. */
-final class ScriptedContext implements NodeContext {
+final class ScriptedContext extends ForwardingNodeContext {
     /** The servers that reply. */
     final Map<String, GroupView> views = new HashMap<>();
 
@@ -32,6 +29,10 @@ final class ScriptedContext implements NodeContext {
     private final Timers timers = new Timers();
     private final Map<String, Runnable> tasks = new HashMap<>();
     private long nowMicros;
+
+    ScriptedContext() {
+        super(null); // the tested code uses no storage, no random numbers and no traces
+    }
 
     void run(Duration duration) {
         long endMicros = nowMicros + duration.toNanos() / 1_000;
@@ -76,20 +77,5 @@ final class ScriptedContext implements NodeContext {
     @Override
     public Address self() {
         return new Address("self");
-    }
-
-    @Override
-    public RandomGenerator random() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Storage storage() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void trace(TraceEvent event) {
-        throw new UnsupportedOperationException();
     }
 }

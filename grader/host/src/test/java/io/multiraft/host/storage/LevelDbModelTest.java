@@ -63,8 +63,6 @@ class LevelDbModelTest {
 
     /** The tested storage and its model, with a view of each that was taken at the same time. */
     private static final class EnginePair implements AutoCloseable {
-        private static final NodeIdentity SELF = new NodeIdentity("test", "1");
-
         private final Path folder;
         private final Queue<Runnable> pendingFlushes = new ArrayDeque<>();
         private LevelDbStorage tested;
@@ -82,7 +80,7 @@ class LevelDbModelTest {
         private void open() throws DataDirectoryException {
             tested = LevelDbStorage.open(
                     folder,
-                    SELF,
+                    TestEngine.SELF,
                     warning -> {},
                     isNative ? JniDBFactory.factory : LevelDb.pureJavaFactory(),
                     LIMITS,

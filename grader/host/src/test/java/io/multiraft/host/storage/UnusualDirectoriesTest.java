@@ -17,18 +17,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UnusualDirectoriesTest {
-    private static final NodeIdentity SELF = new NodeIdentity("test", "1");
     private static final ByteString KEY = Keys.ofText("key");
 
     @TempDir
     Path folder;
 
     private static void assertKeepsData(Path directory) throws DataDirectoryException {
-        try (LevelDbStorage storage = LevelDbStorage.open(directory, SELF, warning -> {})) {
+        try (LevelDbStorage storage = LevelDbStorage.open(directory, TestEngine.SELF, warning -> {})) {
             storage.write(Durability.DURABLE, WriteBatch.put("data", KEY, KEY));
             storage.commit();
         }
-        try (LevelDbStorage storage = LevelDbStorage.open(directory, SELF, warning -> {})) {
+        try (LevelDbStorage storage = LevelDbStorage.open(directory, TestEngine.SELF, warning -> {})) {
             assertThat(storage.get("data", KEY)).contains(KEY);
         }
     }
