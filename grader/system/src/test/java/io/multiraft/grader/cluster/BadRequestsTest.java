@@ -82,7 +82,7 @@ class BadRequestsTest {
         GROUPS.put(
                 "shard",
                 new ReferenceGroup(
-                        folder, 1, position -> ReferenceGroup.shard(position, GROUPS.get("config").addresses)));
+                        folder, 1, position -> ReferenceGroup.shard(1, position, GROUPS.get("config").addresses)));
         GROUPS.put("config", new ReferenceGroup(folder, 1, ReferenceGroup::config));
         ReferenceGroup.start(GROUPS.values());
         configure(ConfigCommands.join(Map.of(1L, GROUPS.get("shard").addresses)));

@@ -3,13 +3,13 @@ package io.multiraft.grader.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Splitter;
 import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
 import io.multiraft.node.Address;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,11 +31,7 @@ class GroupProblemsTest {
         "empty down down, false, false"
     })
     void theAdviceIsACommandThatCanWork(String roles, boolean advisesReplace, boolean advisesExport) {
-        List<ServerStatus> servers = Splitter.on(' ')
-                .splitToStream(roles)
-                .map(GroupProblemsTest::server)
-                .toList();
-        String problems = GroupProblems.of(servers, roles.contains("leader")).toString();
+        String problems = GroupProblems.of(servers(roles), roles.contains("leader")).toString();
         assertThat(problems.contains("./lab group replace")).isEqualTo(advisesReplace);
         assertThat(problems.contains("./lab kv export")).isEqualTo(advisesExport);
     }
@@ -48,11 +44,7 @@ class GroupProblemsTest {
         "follower, Name all servers"
     })
     void aMajorityThatIsThereOrWasNotAskedIsNotCalledMissing(String roles, String advice) {
-        List<ServerStatus> servers = Splitter.on(' ')
-                .splitToStream(roles)
-                .map(GroupProblemsTest::server)
-                .toList();
-        assertThat(GroupProblems.of(servers, /* hasLeader= */ false).toString())
+        assertThat(GroupProblems.of(servers(roles), /* hasLeader= */ false).toString())
                 .contains(advice)
                 .doesNotContain("needs a majority", "without a majority");
     }
@@ -79,6 +71,10 @@ class GroupProblemsTest {
                 .startsWith("a:1 cannot be reached: No route to host.");
         assertThat(GroupProblems.ofConnection(server, new ConnectException("Connection refused")))
                 .isEmpty();
+    }
+
+    private static List<ServerStatus> servers(String roles) {
+        return Stream.of(roles.split(" ")).map(GroupProblemsTest::server).toList();
     }
 
     private static ServerStatus server(String role) {

@@ -59,7 +59,7 @@ class MetricsTest {
         shard = addresses.get(1);
         SERVERS.open(ReferenceGroup.config(GroupPosition.of(1, List.of(config))), folder.resolve("c"), Routes.DIRECT);
         SERVERS.open(
-                ReferenceGroup.shard(GroupPosition.of(1, List.of(shard)), List.of(config)),
+                ReferenceGroup.shard(1, GroupPosition.of(1, List.of(shard)), List.of(config)),
                 folder.resolve("s"),
                 Routes.DIRECT);
         assertThat(SERVERS.start()).isTrue();

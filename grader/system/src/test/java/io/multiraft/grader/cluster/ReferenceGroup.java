@@ -89,10 +89,6 @@ public final class ReferenceGroup implements AutoCloseable {
         return ProcessLayers.configServer(CODE).define(position, OPTIONS, Config.DEFAULT_BUCKETS);
     }
 
-    static ServerDefinition shard(GroupPosition position, List<Address> configServers) {
-        return shard(1, position, configServers);
-    }
-
     static ServerDefinition shard(long gid, GroupPosition position, List<Address> configServers) {
         return ProcessLayers.shardServer(CODE)
                 .define(gid, position, configServers, ShardOptions.DEFAULT.withService(OPTIONS));
