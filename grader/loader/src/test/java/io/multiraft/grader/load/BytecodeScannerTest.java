@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,15 +22,11 @@ class BytecodeScannerTest {
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
 
     /** Shared, because opening the jars of the class path takes longer than compiling one class. */
+    @AutoClose
     private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
 
     @TempDir
     private Path folder;
-
-    @AfterAll
-    static void closeTheJars() throws IOException {
-        FILES.close();
-    }
 
     /** Compiles and scans a class {@code A} whose body is {@code members}, starting at line 3. */
     private BytecodeScanner.Findings scan(String members) throws IOException {

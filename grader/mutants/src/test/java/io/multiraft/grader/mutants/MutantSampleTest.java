@@ -5,18 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.testing.PatchFixture;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Well-known bugs of each lab die of their property. {@code .ci/release} runs all mutants. */
 class MutantSampleTest {
+    @AutoClose
     private static final PatchRunner RUNNER = new PatchRunner(PatchFixture.home(), 1, 0, 1);
-
-    @AfterAll
-    static void endProcesses() {
-        RUNNER.close();
-    }
 
     @ParameterizedTest
     @ValueSource(

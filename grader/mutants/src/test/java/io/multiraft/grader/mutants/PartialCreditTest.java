@@ -11,7 +11,7 @@ import io.multiraft.grader.testing.PatchFixture;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,14 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A mistake that only wastes work fails the tests of its rule, and no others. */
 @Tag("ci")
 class PartialCreditTest {
+    @AutoClose
     private static final PatchRunner RUNNER = new PatchRunner(PatchFixture.home(), 1, 0, 1);
+
     private static final TestCatalogue TESTS = new TestCatalogue();
     private static final int MAX_RUNS = 10;
-
-    @AfterAll
-    static void endProcesses() {
-        RUNNER.close();
-    }
 
     /** The kind of the finding of each test with points that {@code mutant} fails. */
     private static Map<String, String> failures(String mutant, String... targets) throws BadPatchException {
