@@ -78,9 +78,7 @@ class ProgressFileTest {
 
     @Test
     void theFirstStepIsTheCurrentOneAtTheBeginning() {
-        assertThat(new ProgressFile(home).currentStep(TESTS))
-                .map(StepProgress::step)
-                .contains("1A");
+        assertThat(currentStep()).isEqualTo("1A");
         assertThat(progressOfStep(0).status()).isEqualTo(Status.NOT_STARTED);
     }
 
@@ -125,9 +123,7 @@ class ProgressFileTest {
     void aCompleteStepIsFollowedByTheNextOne() {
         new ProgressFile(home).recordResults(allPassed("mine", "1A"));
         assertThat(progressOfStep(0).isComplete()).isTrue();
-        assertThat(new ProgressFile(home).currentStep(TESTS))
-                .map(StepProgress::step)
-                .contains("1B");
+        assertThat(currentStep()).isEqualTo("1B");
     }
 
     @Test

@@ -165,12 +165,9 @@ class ConfigApplicationTest {
         ConfigReply reply = ConfigReply.getDefaultInstance();
         while (reply.getError() == ErrorCode.OK) {
             long firstGid = 1 + 100L * joins++;
-            reply = large.execute(ConfigCommand.newBuilder()
-                    .setJoin(Join.newBuilder()
-                            .addAllGroups(LongStream.range(firstGid, firstGid + 100)
-                                    .mapToObj(gid -> group(gid, padding + gid))
-                                    .toList()))
-                    .build());
+            reply = large.execute(join(LongStream.range(firstGid, firstGid + 100)
+                    .mapToObj(gid -> group(gid, padding + gid))
+                    .toArray(Group[]::new)));
         }
         assertThat(reply.getError()).isEqualTo(ErrorCode.REFUSED);
         assertThat(reply.getMessage()).contains("the limit is " + Config.MAX_ENCODED_BYTES);

@@ -18,9 +18,7 @@ class NodeApiTest {
         for (Map.Entry<String, Set<String>> entry :
                 NodeApi.listedMembersByType().entrySet()) {
             if (!entry.getKey().endsWith(".*")) {
-                Set<String> unknown = new HashSet<>(entry.getValue());
-                unknown.removeAll(members(classNamed(entry.getKey())));
-                assertThat(unknown).as("unknown members of " + entry.getKey()).isEmpty();
+                assertThat(entry.getValue()).as(entry.getKey()).isSubsetOf(members(classNamed(entry.getKey())));
             }
         }
     }

@@ -97,10 +97,8 @@ class SkeletonTest {
     }
 
     @Test
-    void filesWithoutRecordedHashesAreTreatedAsEdited() throws IOException {
-        Path file = folder.resolve(RAFT_NODE);
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, "// from elsewhere");
+    void filesWithoutRecordedHashesAreTreatedAsEdited() {
+        FileAccess.write(folder.resolve(RAFT_NODE), "// from elsewhere");
         assertThat(new SkeletonFolder(folder).modifiedFiles(skeleton())).containsExactly(RAFT_NODE);
     }
 

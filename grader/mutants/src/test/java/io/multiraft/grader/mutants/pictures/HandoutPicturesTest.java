@@ -3,7 +3,6 @@ package io.multiraft.grader.mutants.pictures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
@@ -11,6 +10,7 @@ import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.mutants.BadPatchException;
 import io.multiraft.grader.mutants.PatchFile;
@@ -91,10 +91,7 @@ class HandoutPicturesTest {
     @FieldSource("PICTURES")
     void aPictureShowsAFailureThatOnlyItsMutantHas(Picture picture, @TempDir Path folder) throws BadPatchException {
         String lab = LabStep.named(picture.step()).lab();
-        CompiledLayers code = new LayerCompiler(HOME)
-                .compile(
-                        ImplementationChoice.all("reference"),
-                        LabDescription.named(lab).layers());
+        CompiledLayers code = reference(lab);
         assertThat(picture.script().test(picture.newRun(code)))
                 .as("the reference fails in %s", picture)
                 .isFalse();
@@ -112,11 +109,7 @@ class HandoutPicturesTest {
 
     @Test
     void theReferenceCommitsTheTransferInThePicture() {
-        CompiledLayers code = new LayerCompiler(HOME)
-                .compile(
-                        ImplementationChoice.all("reference"),
-                        LabDescription.named("lab4").layers());
-        DrawnRun run = new DrawnRun(new Implementations(code), List.of("c1", "g1", "g2", "c2"));
+        DrawnRun run = new DrawnRun(new Implementations(reference("lab4")), List.of("c1", "g1", "g2", "c2"));
         assertThat(new TxnFailures(run).transferCommits()).isTrue();
         assertThatFilesShow("commit", language -> run.diagram.toSvg(language, /* endsInFailure= */ false));
     }
@@ -124,6 +117,10 @@ class HandoutPicturesTest {
     @Test
     void theHistoriesHaveTheVerdictsOfTheChecker() {
         assertThatFilesShow("histories", HistoriesPicture::toSvg);
+    }
+
+    private static CompiledLayers reference(String lab) {
+        return new LayerCompiler(HOME).compile(ImplementationChoice.all("reference"), Layer.usedBy(lab));
     }
 
     private static void assertThatFilesShow(String name, Function<Language, String> svg) {
