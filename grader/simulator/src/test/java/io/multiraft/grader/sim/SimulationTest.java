@@ -41,10 +41,6 @@ class SimulationTest {
     private record Counter(Address peer, Durability durability, boolean beforeFsync, List<String> log) implements Node {
         @Override
         public void start(NodeContext context, Services services) {
-            services.handle(RaftServiceGrpc.getRequestVoteMethod(), request -> {
-                log.add(context.self() + " got " + request.getTerm());
-                return RequestVoteReply.newBuilder().setTerm(request.getTerm()).build();
-            });
             log.add(context.self() + " boots with " + stored(context));
             context.setTimer("count", Duration.ofMillis(10), () -> count(context));
         }
