@@ -31,7 +31,8 @@ class GroupProblemsTest {
         "empty down down, false, false"
     })
     void theAdviceIsACommandThatCanWork(String roles, boolean advisesReplace, boolean advisesExport) {
-        String problems = GroupProblems.of(servers(roles), roles.contains("leader")).toString();
+        String problems =
+                GroupProblems.of(servers(roles), roles.contains("leader")).toString();
         assertThat(problems.contains("./lab group replace")).isEqualTo(advisesReplace);
         assertThat(problems.contains("./lab kv export")).isEqualTo(advisesExport);
     }
