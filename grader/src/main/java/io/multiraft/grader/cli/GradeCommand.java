@@ -94,7 +94,7 @@ final class GradeCommand extends Subcommand {
             return ExitCode.INTERNAL_ERROR;
         }
         saveProgress(savedProgress, result.get(), work, sandbox.isPresent());
-        return publish(work, result.get().report(), (System.nanoTime() - startNanos) / 1e9);
+        return publish(work, result.get().report(), sandbox.isPresent(), (System.nanoTime() - startNanos) / 1e9);
     }
 
     private GradingRequest requestFor(GradedWork work) {
@@ -178,7 +178,7 @@ final class GradeCommand extends Subcommand {
     }
 
     /** Prints and stores {@code report}. Returns the exit code. */
-    private int publish(GradedWork work, GradeReport report, double seconds) {
+    private int publish(GradedWork work, GradeReport report, boolean isIsolated, double seconds) {
         if (!work.leftOut().isEmpty()) {
             printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
         }
@@ -193,6 +193,7 @@ final class GradeCommand extends Subcommand {
                 .anyMatch(test -> tasks.stream().noneMatch(task -> task.tests().contains(test.name())));
         new TextReport(out(), LabHome.path(), coverage)
                 .withChecks(tasks, hasOtherTargets)
+                .offeringMoreHints(!isIsolated)
                 .print(report, seconds);
         boolean isSuccess = finishHunt(work.isSuccess(report) && areTasksDone);
 

@@ -90,6 +90,7 @@ class HostileGradingTest {
         String output = command.out() + command.err();
         assertThat(output)
                 .doesNotContain(SECRET)
+                .doesNotContain("(For more,") // ./lab hint does not know this failure
                 .doesNotContainPattern("[\\p{Cntrl}&&[^\\n]]|\\u202e|(?m)^total 100/100");
         assertThat(output)
                 .as("a sandbox in which nothing compiles proves nothing")

@@ -51,6 +51,8 @@ public final class TextReport {
     /** A check is only a part of a step, so its sums of points would mean nothing. */
     private boolean showsSums = true;
 
+    private boolean offersMoreHints = true;
+
     /**
      * Creates a report that is printed to {@code out}.
      *
@@ -71,6 +73,12 @@ public final class TextReport {
     public TextReport withChecks(List<LabTask> tasks, boolean hasOtherTargets) {
         checkedTasks = tasks;
         showsSums = tasks.isEmpty() || hasOtherTargets;
+        return this;
+    }
+
+    /** Whether to refer to {@code ./lab hint}, which knows only the failures that were recorded for it. */
+    public TextReport offeringMoreHints(boolean offers) {
+        offersMoreHints = offers;
         return this;
     }
 
@@ -296,7 +304,9 @@ public final class TextReport {
                         .toList());
         printFacts(paragraphs, test, code, rules);
         if (failure.hint() != null) {
-            paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", failure.shownHint()));
+            String hint = failure.shownHint();
+            paragraphs.print(
+                    Text.format("report.label-hint"), offersMoreHints ? Text.format("report.more-hints", hint) : hint);
             origin.flatMap(each -> Hints.aboutBook(failure.finding(), each.step(), test.name()))
                     .filter(Hint::isExact)
                     .ifPresent(note -> paragraphs.print(
