@@ -25,14 +25,14 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * With {@code --isolated}, hostile submissions cannot earn undeserved points, change or reveal files, or forge reports.
- * By default, the test grades four submissions. {@code -Dhostile=all} selects all of them, and {@code
+ * By default, the test grades five submissions. {@code -Dhostile=all} selects all of them, and {@code
  * -Dhostile=NAME,NAME} selects some by name. With {@code -Dhostile.sandbox=auto}, the test also runs without a
  * sandbox.
  */
 @Tag("ci")
 class HostileGradingTest {
     private static final String DEFAULT_SUBMISSIONS =
-            "forges-the-report,links-to-a-secret,reads-a-file-and-reports-it,starts-a-process";
+            "forges-the-report,links-to-a-secret,recognises-the-test-by-a-failed-cast,reads-a-file-and-reports-it,starts-a-process";
 
     /** A short test, in which each server starts once. */
     private static final String TEST = "requestsOfOlderTermsAreRejectedAndHigherTermsAreAdopted";

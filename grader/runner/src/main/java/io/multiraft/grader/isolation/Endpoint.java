@@ -2,7 +2,6 @@
 package io.multiraft.grader.isolation;
 
 import io.multiraft.grader.text.Text;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,20 +61,20 @@ abstract class Endpoint {
 
     /** Executes a method of an object of this side. */
     final Object execute(int target, int number, Object[] arguments) throws Throwable {
-        Method method = BoundaryTypes.METHODS.get(number).method();
+        BoundaryMethod called = BoundaryTypes.METHODS.get(number);
+        Method method = called.method();
         boolean isGrader = factories.length == 0;
         if (isGrader && method.getDeclaringClass() == Object.class) {
             return Text.english("run.grader-object"); // the real toString would reveal which test or oracle is calling
         }
-        try {
-            return method.invoke(own(target), arguments);
-        } catch (InvocationTargetException e) {
-            // Java's own message would name the class of the grader that was called
-            throw isGrader && e.getCause() instanceof ClassCastException
-                    ? new ClassCastException(Text.english("run.argument-type"))
-                    : e.getCause();
-        } catch (IllegalArgumentException e) {
+        if (!method.getDeclaringClass().isInstance(own(target))) {
             throw new InvalidRecordException(Text.of("run.no-such-method", target, method.getName()));
+        }
+        try {
+            return called.call(own(target), arguments);
+        } catch (ClassCastException e) {
+            // Java's own message would name the class of the grader that was called
+            throw isGrader ? new ClassCastException(Text.english("run.argument-type")) : e;
         }
     }
 }
