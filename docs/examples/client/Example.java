@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-package example;
-
 import io.multiraft.client.KeyValueStore;
 import io.multiraft.client.UnknownOutcomeException;
 import java.util.concurrent.CompletableFuture;

@@ -36,7 +36,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.8.1</version>
         <configuration>
-          <mainClass>example.Example</mainClass>
+          <mainClass>Example</mainClass>
           <cleanupDaemonThreads>false</cleanupDaemonThreads>
         </configuration>
       </plugin>
