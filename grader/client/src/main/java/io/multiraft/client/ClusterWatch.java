@@ -59,15 +59,13 @@ final class ClusterWatch implements Node {
         context = nodeContext;
         config.ifPresent(shared -> shared.start(context, services));
         // the host follows the members of a group from the first call on
-        for (Address member : group.map(ServerProbe.Group::members).orElse(List.of())) {
-            context.call(
-                    member,
-                    GroupServiceGrpc.getDescribeMethod(),
-                    DescribeRequest.getDefaultInstance(),
-                    CallOptions.DEFAULT,
-                    view -> {});
-        }
+        group.ifPresent(known -> known.members().forEach(this::askForDescription));
         publish();
+    }
+
+    private void askForDescription(Address server) {
+        DescribeRequest request = DescribeRequest.getDefaultInstance();
+        context.call(server, GroupServiceGrpc.getDescribeMethod(), request, CallOptions.DEFAULT, view -> {});
     }
 
     private void publish() {
@@ -75,6 +73,8 @@ final class ClusterWatch implements Node {
         config.flatMap(SharedConfig::latest)
                 .ifPresent(latest -> availability = tracker.evaluate(latest.buckets(), context.nowMicros()));
         problem = findProblem();
+        // while there is a problem, no command is sent, so nothing else would notice that the other cluster has stopped
+        List.copyOf(foreignServers).forEach(this::askForDescription);
         context.setTimer("publish", INTERVAL, this::publish);
     }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.multiraft.host.rpc.GroupView;
 import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -17,6 +18,7 @@ import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.node.ForwardingNodeContext;
 import io.multiraft.node.NodeContext;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +40,7 @@ class FlowControlTest {
     private final Deque<Sent<GroupView>> describeRequests = new ArrayDeque<>();
     private final List<String> answered = new ArrayList<>();
     private long now;
+    private Runnable timer;
 
     private record Sent<R>(Address server, Consumer<R> onReply) {}
 
@@ -48,7 +51,9 @@ class FlowControlTest {
         }
 
         @Override
-        public void setTimer(String name, Duration delay, Runnable task) {}
+        public void setTimer(String name, Duration delay, Runnable task) {
+            timer = task;
+        }
 
         @Override
         @SuppressWarnings("unchecked") // there are only these two kinds of calls
@@ -106,6 +111,18 @@ class FlowControlTest {
                 .setValue(ByteString.copyFrom(new byte[bytes]))
                 .build();
         IntStream.range(0, count).forEach(i -> commands.remove().onReply().accept(reply));
+    }
+
+    @Test
+    void theConnectionNoticesWithoutCommandsThatItsOwnClusterIsBack() {
+        List.of(A, B).forEach(flow::streamClosed);
+        cluster.noteFailure(A, RequiredCluster.refusal(Path.of("other")).asException());
+        timer.run();
+        assertThat(cluster.problem()).get().asString().startsWith("another cluster answers at a");
+
+        describe("own", A);
+        timer.run();
+        assertThat(cluster.problem()).isEmpty();
     }
 
     @Test
