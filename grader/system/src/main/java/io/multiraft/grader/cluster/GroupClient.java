@@ -64,11 +64,6 @@ final class GroupClient {
         }
     }
 
-    /** The group with the latest committed members that a survey has found. */
-    Optional<KnownGroup> group() {
-        return known;
-    }
-
     private GroupSurvey ask(List<Address> receivers) {
         Map<Address, GroupView> views = describeAll(receivers);
         known.or(() -> mostLikelyMeant(views.values().stream()).map(GroupView::getGroup))

@@ -58,7 +58,8 @@ public interface Model<S, I, O> {
 
     /** Like {@link #difference}, for a model whose words are in the catalogue. */
     default Text differenceText(S state, I input, O output) {
-        return ViolationDetails.verbatimOrEmpty(difference(state, input, output));
+        String words = difference(state, input, output);
+        return words.isEmpty() ? Text.EMPTY : Text.verbatim(words);
     }
 
     // ---- hints for Pruning.FULL; the defaults are correct for every model -------------------------------------------

@@ -31,25 +31,6 @@ public record ViolationDetails(
         related = Map.copyOf(related);
     }
 
-    /** Details that name no other operations. */
-    public ViolationDetails(Text offending, Text last, List<Text> states, boolean isExhaustive, Text mismatch) {
-        this(offending, last, states, isExhaustive, mismatch, Map.of());
-    }
-
-    /** Details with words that are not in the catalogue. */
-    public ViolationDetails(String offending, String last, List<String> states, boolean isExhaustive, String mismatch) {
-        this(
-                Text.verbatim(offending),
-                verbatimOrEmpty(last),
-                Lists.transform(states, Text::verbatim),
-                isExhaustive,
-                verbatimOrEmpty(mismatch));
-    }
-
-    static Text verbatimOrEmpty(String words) {
-        return words.isEmpty() ? Text.EMPTY : Text.verbatim(words);
-    }
-
     Text describe(Verdict.NotLinearizable<?, ?> violation, TimeFormat timeFormat) {
         Operation<?, ?> operation = violation.offendingOperation();
         List<Text> others = related.keySet().stream()
@@ -92,18 +73,8 @@ public record ViolationDetails(
         return isExhaustive ? Text.of("history.only-values", key, values) : Text.of("history.some-values", key, values);
     }
 
-    /** The words of {@link #last}. */
-    public String lastOperation() {
-        return last.toString();
-    }
-
     /** The words of {@link #states}. */
     public List<String> possibleStates() {
         return Lists.transform(states, Text::toString);
-    }
-
-    /** The words of {@link #mismatch}. */
-    public String difference() {
-        return mismatch.toString();
     }
 }

@@ -79,10 +79,6 @@ public final class ScriptedRaftPeer {
         return state.log();
     }
 
-    void become(ServerState next) {
-        state = next;
-    }
-
     /** The peer learns of {@code term}. */
     public void observeTerm(long term) {
         state = RaftSpecification.adoptTerm(state, term);
