@@ -75,7 +75,7 @@ final class ClientHistory {
         parts.add(Findings.part("c" + client, "result"));
         for (ByteString key : keys) {
             int bucket = Key2BucketID.of(key, SystemKind.BUCKETS);
-            parts.add(Findings.part(Findings.LEADERS, Fact.idOfValue(key)));
+            parts.add(Findings.part(Findings.LEADERS, Fact.idOfValue(RunNames.word(key))));
             parts.add(Findings.part(Findings.LEADERS, "key:" + bucket + ":" + RunNames.word(key)));
         }
         return parts;

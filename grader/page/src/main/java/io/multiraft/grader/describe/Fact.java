@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.describe;
 
-import com.google.protobuf.ByteString;
 import tools.jackson.databind.EnumNamingStrategies;
 import tools.jackson.databind.annotation.EnumNaming;
 
@@ -38,8 +37,8 @@ public record Fact(Kind kind, String id, int bucket, String text) {
         }
     }
 
-    /** The id of the value of {@code key}. */
-    public static String idOfValue(ByteString key) {
-        return "value:" + RunNames.word(key);
+    /** The id of the value of the key with this {@code name}. */
+    public static String idOfValue(String name) {
+        return "value:" + name;
     }
 }

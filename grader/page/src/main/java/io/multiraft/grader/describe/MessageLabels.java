@@ -161,7 +161,7 @@ public final class MessageLabels {
                         .facts(key -> chunk.getBucket())
                         .forEach(fact -> items.add(fact.text()));
             } else {
-                items.add(StoreFacts.describe(record.getKey(), record.getValue()));
+                items.add(names.keyWithValue(record.getKey(), record.getValue()));
             }
         }
         for (KeyValue session : Iterables.limit(chunk.getSessionsList(), MAX_ITEMS)) {

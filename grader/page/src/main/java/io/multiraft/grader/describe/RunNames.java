@@ -78,6 +78,8 @@ public final class RunNames {
     /** The latest commands, chunks and configurations on the network. */
     private final Set<Message> recent = new LinkedHashSet<>();
 
+    private final Map<ByteString, String> keyNames = new HashMap<>();
+    private final Multiset<String> wordsOfKeys = HashMultiset.create();
     private final Map<Address, String> currentTransactions = new HashMap<>();
     private final Map<Long, String> attempts = new HashMap<>();
     private final Map<Long, String> transactionsOfAttempts = new HashMap<>();
@@ -212,6 +214,19 @@ public final class RunNames {
         return transactionsOfAttempts.containsKey(id) && transactions.contains(transactionsOfAttempts.get(id));
     }
 
+    /** The name of a key. Long or binary keys can look the same, so the later ones get a number. */
+    public String key(ByteString key) {
+        return keyNames.computeIfAbsent(key, _ -> {
+            String word = word(key);
+            int earlier = wordsOfKeys.add(word, 1);
+            return earlier == 0 ? word : word + " (" + (earlier + 1) + ")";
+        });
+    }
+
+    String keyWithValue(ByteString key, ByteString value) {
+        return key(key) + " = " + quoted(value);
+    }
+
     /** A key or a value, in quotes only if it needs them. */
     public static String word(ByteString bytes) {
         return TxnText.key(bytes).shown();
@@ -231,7 +246,7 @@ public final class RunNames {
             return TxnRequestText.nameOf(
                     transaction.get(), attempt(transaction.get().getId()));
         } else if (command instanceof KvCommand plain) {
-            return Ascii.toLowerCase(plain.getOperation().name()) + " " + word(plain.getKey())
+            return Ascii.toLowerCase(plain.getOperation().name()) + " " + key(plain.getKey())
                     + (hasValue(plain) ? " " + word(plain.getValue()) : "");
         } else if (command instanceof ConfigCommand change) {
             return ConfigFacts.nameOf(change);

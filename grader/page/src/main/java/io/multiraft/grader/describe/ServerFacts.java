@@ -150,9 +150,9 @@ public final class ServerFacts {
                 factsOfValues = values.entrySet().stream()
                         .map(value -> new Fact(
                                 Fact.Kind.VALUE,
-                                Fact.idOfValue(value.getKey()),
+                                Fact.idOfValue(names.key(value.getKey())),
                                 bucketOf.applyAsInt(value.getKey()),
-                                StoreFacts.describe(value.getKey(), value.getValue())))
+                                names.keyWithValue(value.getKey(), value.getValue())))
                         .toList();
                 records = stored;
                 keyCount = names.keys().size();

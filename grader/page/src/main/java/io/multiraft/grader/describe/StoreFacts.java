@@ -44,10 +44,6 @@ final class StoreFacts {
         }
     }
 
-    static String describe(ByteString key, ByteString value) {
-        return RunNames.word(key) + " = " + RunNames.quoted(value);
-    }
-
     Map<ByteString, ByteString> values(boolean hasBuckets) {
         Map<ByteString, ByteString> values = new LinkedHashMap<>();
         for (ByteString key : names.keys()) {

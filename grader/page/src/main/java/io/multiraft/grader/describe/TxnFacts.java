@@ -50,7 +50,7 @@ public final class TxnFacts {
         List<Fact> facts = new ArrayList<>();
         locks.forEach((key, lock) -> facts.add(new Fact(
                 Fact.Kind.LOCK,
-                "lock:" + RunNames.word(key),
+                "lock:" + names.key(key),
                 bucketOf.applyAsInt(key),
                 Text.format("describe.lock", names.attempt(lock.getId()), purpose(key, lock)))));
         for (TxnRecord record : records) {
@@ -71,13 +71,13 @@ public final class TxnFacts {
         return facts;
     }
 
-    private static String purpose(ByteString key, Lock lock) {
+    private String purpose(ByteString key, Lock lock) {
         if (!lock.getWrites()) {
-            return "get " + RunNames.word(key);
+            return "get " + names.key(key);
         } else if (lock.hasValue()) {
-            return "put " + RunNames.word(key) + " " + RunNames.quoted(lock.getValue());
+            return "put " + names.key(key) + " " + RunNames.quoted(lock.getValue());
         }
-        return "delete " + RunNames.word(key);
+        return "delete " + names.key(key);
     }
 
     /** What has happened to the locks since {@code before}. {@code values} are those of the present state. */
@@ -88,14 +88,14 @@ public final class TxnFacts {
             if (!locks.containsKey(key)) {
                 changes.add(describeRelease(key, old, values.get(key)));
             } else if (locks.get(key).getId() != old.getId()) {
-                String words = Text.format("describe.overwrites-lock", names.attempt(old.getId()), RunNames.word(key));
+                String words = Text.format("describe.overwrites-lock", names.attempt(old.getId()), names.key(key));
                 changes.add(new Description(MarkKind.DISCARD, words));
             }
         }
         for (ByteString key : locks.keySet()) {
             Lock lock = locks.get(key);
             if (!lock.equals(before.locks.get(key))) {
-                String words = Text.format("describe.locks", RunNames.word(key), names.attempt(lock.getId()));
+                String words = Text.format("describe.locks", names.key(key), names.attempt(lock.getId()));
                 changes.add(new Description(MarkKind.LOCK, words));
             }
         }
@@ -108,8 +108,8 @@ public final class TxnFacts {
         if (lock.getWrites() && names.keys().contains(key) && !Objects.equals(value, prepared)) {
             String owner = names.attempt(lock.getId());
             return new Description(
-                    MarkKind.DISCARD, Text.format("describe.discards", RunNames.word(key), owner, purpose(key, lock)));
+                    MarkKind.DISCARD, Text.format("describe.discards", names.key(key), owner, purpose(key, lock)));
         }
-        return new Description(MarkKind.LOCK, Text.format("describe.unlocks", RunNames.word(key)));
+        return new Description(MarkKind.LOCK, Text.format("describe.unlocks", names.key(key)));
     }
 }

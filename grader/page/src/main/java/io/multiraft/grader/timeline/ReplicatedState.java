@@ -132,7 +132,7 @@ final class ReplicatedState {
     Optional<Text> lackOfEffectOn(ByteString key) {
         Optional<Boolean> hasChanged = facts.hasChanged(key);
         if (hasChanged.isPresent()) {
-            return hasChanged.get() ? Optional.empty() : Optional.of(Text.of("page.unchanged", RunNames.word(key)));
+            return hasChanged.get() ? Optional.empty() : Optional.of(Text.of("page.unchanged", names.key(key)));
         }
         return status().filter(known -> known.getBucketCount() > 0 && known.getNextBucket() == 0)
                 .map(known -> Key2BucketID.of(key, known.getBucketCount()))

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.google.common.collect.HashMultiset;
 import com.google.common.collect.LinkedHashMultimap;
-import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -22,17 +20,16 @@ import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.KeyValue;
 import io.multiraft.txn.rpc.TxnOperation;
 import io.multiraft.txn.rpc.TxnRequest;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Notes which keys and buckets each event touches, so that a reader can follow one of them through the run. */
 final class Subjects {
     private final RunNames names;
-    private final Map<ByteString, String> keyNames = new LinkedHashMap<>();
-    private final Multiset<String> words = HashMultiset.create();
+    private final Set<ByteString> keys = new LinkedHashSet<>();
 
     /** The keys that each attempt of a transaction has prepared. Its later requests do not name them. */
     private final SetMultimap<Long, ByteString> preparedKeys = LinkedHashMultimap.create();
@@ -41,20 +38,16 @@ final class Subjects {
         this.names = names;
     }
 
-    /** Long or binary keys can look the same, so the later ones get a number. */
+    /** Adds {@code key} to those that a reader can follow, and returns its name. */
     String nameOf(ByteString key) {
-        return keyNames.computeIfAbsent(key, any -> {
-            String word = RunNames.word(key);
-            int earlier = words.add(word, 1);
-            return earlier == 0 ? word : word + " (" + (earlier + 1) + ")";
-        });
+        keys.add(key);
+        return names.key(key);
     }
 
     /** All keys so far. */
     List<Timeline.Key> keys() {
-        return keyNames.entrySet().stream()
-                .map(key ->
-                        new Timeline.Key(key.getValue(), bucketOf(key.getKey()).orElse(null)))
+        return keys.stream()
+                .map(key -> new Timeline.Key(names.key(key), bucketOf(key).orElse(null)))
                 .toList();
     }
 

@@ -99,6 +99,16 @@ class ServerFactsTest {
     }
 
     @Test
+    void twoKeysThatLookAlikeHaveAValueEach() {
+        for (String key : List.of("\0first", "\0other")) {
+            send(77, 4, KvCommands.command(Operation.PUT, key, "v"));
+            store("data", "bucket-0/e" + key, Keys.ofText("!v"));
+        }
+
+        assertThat(update()).containsExactly("stores 6 bytes = \"v\"", "stores 6 bytes (2) = \"v\"");
+    }
+
+    @Test
     void aClientThatHasRestartedDoesNotSeemToHaveTwoSessionsForOneId() {
         send(78, 1, PUT);
         store("sessions", "77", Keys.ofLong(3));
