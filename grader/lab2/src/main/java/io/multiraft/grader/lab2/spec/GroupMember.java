@@ -416,8 +416,15 @@ public final class GroupMember implements Raft {
         return proposals;
     }
 
-    boolean hasCrashed() {
-        return hasCrashed;
+    /**
+     * The rules that demand the member's state: those of its restoration, or else the {@code rulesOfCommands}. The
+     * receiver of a snapshot does not show whether taking or installing it went wrong, so both rules apply to it.
+     */
+    String[] rulesOfState(String... rulesOfCommands) {
+        if (installedSnapshot().isPresent()) {
+            return new String[] {"2C.6", "2C.5"};
+        }
+        return hasCrashed ? new String[] {"2C.1"} : rulesOfCommands;
     }
 
     /** Whether the last snapshot that the member has installed since its start covers {@code index}. */

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.Execution;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.grader.text.Text;
+import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
@@ -92,6 +94,19 @@ final class ScriptedRaftGroup {
     /** The state after the committed entry at {@code index}. */
     ServiceState state(long index) {
         return states.get((int) index);
+    }
+
+    /** The writes that a service must execute when it applies the entries up to {@code lastIndex}. */
+    List<KvCommand> writes(long lastIndex) {
+        List<KvCommand> writes = new ArrayList<>();
+        for (long index = 1; index <= lastIndex; index++) {
+            Streams.forEachPair(entry(index).commands().stream(), executions(index).stream(), (logged, execution) -> {
+                if (!execution.isDuplicate() && logged.command().getOperation() != Operation.GET) {
+                    writes.add(logged.command());
+                }
+            });
+        }
+        return writes;
     }
 
     /** Says what was committed in the place of the request's entry; empty if nothing was. */

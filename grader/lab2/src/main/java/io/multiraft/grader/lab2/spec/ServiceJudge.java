@@ -13,6 +13,9 @@ import static io.multiraft.grader.lab2.spec.ServiceLimits.COMPACTIONS_PER_START;
 import static io.multiraft.grader.lab2.spec.ServiceLimits.LOG_RATIO;
 import static io.multiraft.grader.lab2.spec.ServiceLimits.REPLY_DELAY;
 import static io.multiraft.grader.lab2.spec.ServiceLimits.TIMEOUT_DELAY;
+import static io.multiraft.grader.lab2.spec.ServiceState.Part.DUPLICATES;
+import static io.multiraft.grader.lab2.spec.ServiceState.Part.SESSION_COUNT;
+import static io.multiraft.grader.lab2.spec.ServiceState.Part.VALUES;
 import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import com.google.protobuf.ByteString;
@@ -24,6 +27,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.lab2.spec.ServiceRequest.Completion;
 import io.multiraft.grader.lab2.spec.ServiceRequest.Method;
+import io.multiraft.grader.lab2.spec.ServiceSpecification.Execution;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
@@ -54,6 +58,9 @@ final class ServiceJudge {
 
     /** A server may compact its log this much later than it should, for example when a timer fires. */
     static final long COMPACTION_DELAY = 1_000 * MILLI;
+
+    /** No request waits this long, so only the age of a session can matter then. */
+    private static final long LONG_WAIT = 60_000 * MILLI;
 
     /** How many entries a leader may propose in each term for purposes of its own. */
     private static final Limit OWN_ENTRIES_PER_TERM = new Limit("2A.6", 2);
@@ -101,9 +108,32 @@ final class ServiceJudge {
         return stores.get(member);
     }
 
-    private ResultRules rulesFor(GroupMember member) {
-        return new ResultRules(
-                member, stores.get(member), profile.hasDuplicates(), hasEarlyDuplicate, simulation.nowMicros());
+    /** The rules for a result that the specification demands by {@code rules}, if the right commands were executed. */
+    private String[] rulesOfResult(GroupMember member, String... rules) {
+        List<KvCommand> expected = member.group().writes(member.appliedIndex());
+        List<KvCommand> executed = stores.get(member).writes();
+        if (executed.equals(expected)) {
+            return member.rulesOfState(rules);
+        } else if (profile.hasDuplicates()) {
+            return rulesOfDuplicates(member);
+        }
+        ServiceState state = member.group().state(member.appliedIndex());
+        return state.isUsual(VALUES)
+                ? member.rulesOfState(executed.size() < expected.size() ? "2A.7" : "2A.8")
+                : member.rulesOfState(state.rulesOf(VALUES));
+    }
+
+    /** The rules for what only the sessions decide. Two of them are about time, which the specification does not know. */
+    private String[] rulesOfDuplicates(GroupMember member) {
+        ServiceState expected = member.group().state(member.appliedIndex());
+        if (expected.isUsual(DUPLICATES) && simulation.nowMicros() > LONG_WAIT) {
+            expected = expected.shapedBy("2B.4", DUPLICATES);
+        } else if (expected.isUsual(DUPLICATES)
+                && hasEarlyDuplicate
+                && stores.get(member).findsSessionsOnArrival()) {
+            expected = expected.shapedBy("2B.2", DUPLICATES);
+        }
+        return member.rulesOfState(expected.rulesOf(DUPLICATES));
     }
 
     /** Whether the rules of step 2D apply to {@code request}. A service may follow them in the tests of earlier steps. */
@@ -338,7 +368,7 @@ final class ServiceJudge {
         if (!isDirectRead(request)) {
             Text demand = Text.of("kv-spec.command-not-applied");
             if (request.entry().isEmpty() && profile.hasDuplicates()) {
-                return demand.breaking(rulesFor(request.member()).ofDuplicate());
+                return demand.breaking(rulesOfDuplicates(request.member()));
             } else if (request.member().hasInstalled(request.index())
                     && request.entry().isPresent()) {
                 return demand.breaking("2C.7");
@@ -371,18 +401,16 @@ final class ServiceJudge {
     }
 
     private String[] rulesOfOutcome(ServiceRequest request, long applied) {
-        ResultRules rules = rulesFor(request.member());
+        GroupMember member = request.member();
         if (isDirectRead(request)) {
-            return isReadOfStep2D(request) ? rules.ofResult("2D.5", "2D.store-read") : rules.ofResult("2A.5");
+            return isReadOfStep2D(request)
+                    ? rulesOfResult(member, "2D.5", "2D.store-read")
+                    : rulesOfResult(member, "2A.5");
         } else if (!isApplied(request, applied)) {
-            return rules.ofDuplicate();
+            return rulesOfDuplicates(member);
         }
-        String rule = request.member()
-                .group()
-                .executions(request.index())
-                .get(request.position())
-                .rule();
-        return rule.startsWith("2B") ? rules.ofDuplicate() : rules.ofResult(rule, "2A.5");
+        Execution expected = member.group().executions(request.index()).get(request.position());
+        return expected.isRecorded() ? rulesOfResult(member, expected.rule(), "2A.5") : rulesOfDuplicates(member);
     }
 
     /**
@@ -507,7 +535,7 @@ final class ServiceJudge {
                                 key,
                                 describeValue(correct),
                                 describeValue(actual))
-                        .breaking(rulesFor(member).ofValue());
+                        .breaking(rulesOfResult(member, expected.rulesOf(VALUES)));
                 return duplicate.isEmpty()
                         ? facts
                         : Text.sentences(
@@ -539,7 +567,7 @@ final class ServiceJudge {
                                 scope,
                                 correct,
                                 actual)
-                        .breaking(rulesFor(member).ofSessionCount(actual > correct))
+                        .breaking(member.rulesOfState(expected.rulesOf(SESSION_COUNT)))
                         .asSentence();
                 throw actual > correct
                         ? new Violation(PROTOCOL, EXACTLY_ONCE, facts)

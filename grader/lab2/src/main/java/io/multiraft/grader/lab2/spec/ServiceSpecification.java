@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
+import static io.multiraft.grader.lab2.spec.ServiceState.Part.DUPLICATES;
+import static io.multiraft.grader.lab2.spec.ServiceState.Part.SESSION_COUNT;
+import static io.multiraft.grader.lab2.spec.ServiceState.Part.VALUES;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.lab2.spec.ServiceState.Session;
 import io.multiraft.grader.lab2.spec.ServiceState.SessionKey;
@@ -22,6 +26,8 @@ import java.util.Optional;
  * @param scopes all scopes in which clients can have sessions; several if the application is a {@link ScopedStore}
  */
 record ServiceSpecification(KvLimits limits, List<Long> scopes) {
+    /** Each encoding of a client id or a sequence number stores this number in one byte. */
+    private static final long LARGEST_USUAL_NUMBER = 127;
 
     /**
      * A command in the log.
@@ -38,8 +44,13 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
      * @param rule the rule that demands this effect and this outcome
      */
     record Execution(ServiceState next, Outcome outcome, boolean isRecorded, String rule) {
-        private Execution by(String other) {
-            return new Execution(next, outcome, isRecorded, other);
+        boolean isDuplicate() {
+            return rule.equals("2B.1");
+        }
+
+        /** The same execution, in which the {@code special} rule decides what becomes of the sessions. */
+        private Execution withSessionsBy(String special) {
+            return new Execution(next.shapedBy(special, DUPLICATES, SESSION_COUNT), outcome, isRecorded, rule);
         }
     }
 
@@ -52,19 +63,32 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
     /** 2B.1: executes a committed command, unless the client's session shows that it is a duplicate. */
     Execution apply(ServiceState before, LoggedCommand logged) {
         if (logged.sequence() == 0) {
-            return execute(before, logged.command()); // 2B.7
+            Execution execution = execute(before, logged.command());
+            return isChangeOfScope(logged.command()) ? execution : execution.withSessionsBy("2B.7");
         }
         Optional<Outcome> known = duplicate(before, logged);
         if (known.isPresent()) {
-            return new Execution(before, known.get(), false, isError(known.get()) ? "2B.3" : "2B.1");
+            return new Execution(before, known.get(), false, "2B.1");
         }
         Execution execution = execute(before, logged.command());
         if (!execution.isRecorded()) {
             return execution;
         }
-        Session session = new Session(logged.sequence(), execution.outcome()); // 2B.3: also if it is an error
-        return new Execution(
-                execution.next().withSession(sessionKey(logged), session), execution.outcome(), true, execution.rule());
+        return new Execution(withSession(execution, logged), execution.outcome(), true, execution.rule());
+    }
+
+    /** Records the outcome of an {@code execution} in the client's session, even if it is an error. */
+    private ServiceState withSession(Execution execution, LoggedCommand logged) {
+        SessionKey key = sessionKey(logged);
+        ServiceState next = execution.next().withSession(key, new Session(logged.sequence(), execution.outcome()));
+        if (!next.isUsual(DUPLICATES)) {
+            return next;
+        } else if (next.sessions().keySet().stream().anyMatch(other -> other.scope() != key.scope())) {
+            return next.shapedBy("2B.8", DUPLICATES);
+        } else if (logged.clientId() <= 0 || Math.max(logged.clientId(), logged.sequence()) > LARGEST_USUAL_NUMBER) {
+            return next.shapedBy("2B.6", DUPLICATES);
+        }
+        return isError(execution.outcome()) ? next.shapedBy("2B.3", DUPLICATES) : next;
     }
 
     private static boolean isError(Outcome outcome) {
@@ -90,11 +114,12 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
 
     /** 2A.8: executes a command on the state after all earlier commands. */
     private Execution execute(ServiceState before, KvCommand command) {
-        if (hasScopes() && ScopedStore.changesScope(command)) {
+        if (isChangeOfScope(command)) {
             return changeScope(before, command);
         }
         if (hasScopes() && before.closedScopes().contains(ScopedStore.scopeOf(command, scopes))) {
-            return new Execution(before, replied(KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP)), false, "2B.11");
+            Outcome rejection = replied(KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP));
+            return new Execution(before.shapedBy("2B.11", DUPLICATES, SESSION_COUNT), rejection, false, "2B.11");
         }
         if (command.getKey().size() > limits.maxKeyBytes()) {
             return tooLarge(before, limits.maxKeyBytes());
@@ -126,7 +151,7 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
     private static Execution tooLarge(ServiceState before, int limit) {
         KvReply.Builder reply =
                 KvReply.newBuilder().setError(ErrorCode.TOO_LARGE).setLimitBytes(limit);
-        return new Execution(before, replied(reply), true, "2A.10");
+        return new Execution(before.shapedBy("2A.10", VALUES), replied(reply), true, "2A.10");
     }
 
     private static Execution recorded(ServiceState next, ErrorCode error) {
@@ -137,15 +162,19 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
         return new Outcome.Replied(reply.build().toByteString());
     }
 
+    private boolean isChangeOfScope(KvCommand command) {
+        return hasScopes() && ScopedStore.changesScope(command);
+    }
+
     /** The commands of {@link ScopedStore}. */
     private static Execution changeScope(ServiceState before, KvCommand command) {
         long scope = ScopedStore.argument(command, 0);
         return switch (ScopedStore.change(command)) {
             case COPY_SESSIONS ->
                 recorded(before.withMergedSessions(scope, ScopedStore.argument(command, 1)), ErrorCode.OK)
-                        .by("2B.9");
+                        .withSessionsBy("2B.9");
             case DROP_SESSIONS ->
-                recorded(before.withoutSessions(scope), ErrorCode.OK).by("2B.10");
+                recorded(before.withoutSessions(scope), ErrorCode.OK).withSessionsBy("2B.10");
             case CLOSE -> recorded(before.withScopeClosed(scope, true), ErrorCode.OK);
             case OPEN -> recorded(before.withScopeClosed(scope, false), ErrorCode.OK);
         };

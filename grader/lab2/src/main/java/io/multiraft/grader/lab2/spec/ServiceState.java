@@ -14,12 +14,16 @@ import java.util.Set;
  * each scope. Immutable.
  *
  * @param closedScopes the scopes in which {@link ScopedStore} rejects the commands of clients
+ * @param specialRules for each part that a special case has shaped, the rule of that case
  */
 record ServiceState(
-        Map<ByteString, ByteString> data, Map<ServiceState.SessionKey, Session> sessions, Set<Long> closedScopes) {
+        Map<ByteString, ByteString> data,
+        Map<ServiceState.SessionKey, Session> sessions,
+        Set<Long> closedScopes,
+        Map<Part, String> specialRules) {
 
     /** The state before the first command. */
-    static final ServiceState EMPTY = new ServiceState(Map.of(), Map.of(), Set.of());
+    static final ServiceState EMPTY = new ServiceState(Map.of(), Map.of(), Set.of(), Map.of());
 
     /** A client has a separate session in each scope. */
     record SessionKey(long scope, long clientId) {}
@@ -27,22 +31,51 @@ record ServiceState(
     /** The last command of a client, and its outcome. */
     record Session(long sequence, Outcome outcome) {}
 
-    /** In how many scopes there are sessions. */
-    long scopesWithSessions() {
-        return sessions.keySet().stream().map(SessionKey::scope).distinct().count();
+    /** What a test can observe of a state, with the rule that demands it in the usual case. */
+    enum Part {
+        VALUES("2A.operations"),
+        DUPLICATES("2B.1"),
+        SESSION_COUNT("2B.8");
+
+        private final String usualRule;
+
+        Part(String usualRule) {
+            this.usualRule = usualRule;
+        }
+    }
+
+    /**
+     * The rules that demand this {@code part}. A failed run is shrunk before it is reported, so a special case that
+     * remains in it has a share in the failure, and its rule comes first.
+     */
+    String[] rulesOf(Part part) {
+        return isUsual(part) ? new String[] {part.usualRule} : new String[] {specialRules.get(part), part.usualRule};
+    }
+
+    boolean isUsual(Part part) {
+        return !specialRules.containsKey(part);
+    }
+
+    /** The same state, in which {@code rule} demands these {@code parts}. */
+    ServiceState shapedBy(String rule, Part... parts) {
+        Map<Part, String> next = new HashMap<>(specialRules);
+        for (Part part : parts) {
+            next.put(part, rule);
+        }
+        return new ServiceState(data, sessions, closedScopes, next);
     }
 
     /** The same state with another value for {@code key}; {@code Optional.empty()} removes the key. */
     ServiceState withValue(ByteString key, Optional<ByteString> value) {
         Map<ByteString, ByteString> next = new HashMap<>(data);
         value.ifPresentOrElse(present -> next.put(key, present), () -> next.remove(key));
-        return new ServiceState(next, sessions, closedScopes);
+        return new ServiceState(next, sessions, closedScopes, specialRules);
     }
 
     ServiceState withSession(SessionKey key, Session session) {
         Map<SessionKey, Session> next = new HashMap<>(sessions);
         next.put(key, session);
-        return new ServiceState(data, next, closedScopes);
+        return new ServiceState(data, next, closedScopes, specialRules);
     }
 
     /** Copies the sessions of one scope to another. If a client has a session in both, the newer one wins. */
@@ -56,13 +89,13 @@ record ServiceState(
                         (existing, merged) -> merged.sequence() > existing.sequence() ? merged : existing);
             }
         });
-        return new ServiceState(data, next, closedScopes);
+        return new ServiceState(data, next, closedScopes, specialRules);
     }
 
     ServiceState withoutSessions(long scope) {
         Map<SessionKey, Session> next = new HashMap<>(sessions);
         next.keySet().removeIf(key -> key.scope() == scope);
-        return new ServiceState(data, next, closedScopes);
+        return new ServiceState(data, next, closedScopes, specialRules);
     }
 
     ServiceState withScopeClosed(long scope, boolean closed) {
@@ -72,6 +105,6 @@ record ServiceState(
         } else {
             next.remove(scope);
         }
-        return new ServiceState(data, sessions, next);
+        return new ServiceState(data, sessions, next, specialRules);
     }
 }

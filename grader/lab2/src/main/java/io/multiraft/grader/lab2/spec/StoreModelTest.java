@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
+import static io.multiraft.grader.lab2.spec.ServiceState.Part.VALUES;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -27,7 +29,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * A run of a model-based test of the store alone, without a service or a network. The store begins empty, and each of
@@ -51,9 +52,6 @@ final class StoreModelTest extends ModelBasedTest<StoreStep> {
     private ServiceState expectedState = ServiceState.EMPTY;
 
     private final Set<ByteString> keys = new HashSet<>();
-
-    /** The rule of the last command that was too large, had an empty or binary key or value, or had another key. */
-    private Optional<String> ruleOfSpecialCase = Optional.empty();
 
     StoreModelTest(KvStoreFactory factory, KvLimits limits, ServiceSituation situation) {
         this.factory = factory;
@@ -124,14 +122,12 @@ final class StoreModelTest extends ModelBasedTest<StoreStep> {
     }
 
     private Text check(KvCommand command, ByteString encodedReply, boolean isRead) {
+        boolean isOtherKey = keys.add(command.getKey()) && keys.size() > 1;
+        if (isOtherKey || !isText(command.getKey()) || (hasValue(command) && !isText(command.getValue()))) {
+            expectedState = expectedState.shapedBy("2A.9", VALUES);
+        }
         Execution expected = specification.apply(expectedState, new LoggedCommand(0, 0, command));
         expectedState = expected.next();
-        boolean isOtherKey = keys.add(command.getKey()) && keys.size() > 1;
-        if (expected.rule().equals("2A.10")) {
-            ruleOfSpecialCase = Optional.of(expected.rule());
-        } else if (isOtherKey || !isText(command.getKey()) || (hasValue(command) && !isText(command.getValue()))) {
-            ruleOfSpecialCase = Optional.of("2A.9");
-        }
         ErrorCode error = ServiceJudge.decode(encodedReply, isRead ? "2D.store-read" : "2A.operations")
                 .getError();
         Outcome.Replied actual = new Outcome.Replied(encodedReply);
@@ -153,12 +149,8 @@ final class StoreModelTest extends ModelBasedTest<StoreStep> {
     }
 
     private String[] rulesOf(Execution expected, ErrorCode error) {
-        if (error == ErrorCode.TOO_LARGE) {
-            return new String[] {"2A.10"};
-        }
-        return Stream.concat(ruleOfSpecialCase.stream(), Stream.of(expected.rule()))
-                .distinct()
-                .toArray(String[]::new);
+        boolean isAboutLimit = error == ErrorCode.TOO_LARGE || expected.rule().equals("2A.10");
+        return isAboutLimit ? new String[] {"2A.10"} : expected.next().rulesOf(VALUES);
     }
 
     private static boolean hasValue(KvCommand command) {
