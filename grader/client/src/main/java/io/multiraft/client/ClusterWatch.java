@@ -73,7 +73,7 @@ final class ClusterWatch implements Node {
         config.flatMap(SharedConfig::latest)
                 .ifPresent(latest -> availability = tracker.evaluate(latest.buckets(), context.nowMicros()));
         problem = findProblem();
-        // while there is a problem, no command is sent, so nothing else would notice that the other cluster has stopped
+        // commands may never go to these servers again, so nothing else would notice that the other cluster has stopped
         List.copyOf(foreignServers).forEach(this::askForDescription);
         context.setTimer("publish", INTERVAL, this::publish);
     }

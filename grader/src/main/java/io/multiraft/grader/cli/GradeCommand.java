@@ -93,8 +93,9 @@ final class GradeCommand extends Subcommand {
             err().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
             return ExitCode.INTERNAL_ERROR;
         }
-        saveProgress(savedProgress, result.get(), work, sandbox.isPresent());
-        return publish(work, result.get().report(), sandbox.isPresent(), (System.nanoTime() - startNanos) / 1e9);
+        boolean recordsFailure = sandbox.isEmpty(); // ./lab replay would run the failure without isolation
+        saveProgress(savedProgress, result.get(), work, recordsFailure);
+        return publish(work, result.get().report(), recordsFailure, (System.nanoTime() - startNanos) / 1e9);
     }
 
     private GradingRequest requestFor(GradedWork work) {
@@ -118,10 +119,10 @@ final class GradeCommand extends Subcommand {
         return ofFolder == Purpose.PRACTICE && isHandedIn ? Purpose.SUBMISSION : ofFolder;
     }
 
-    private void saveProgress(ProgressFile savedProgress, Grading.Result result, GradedWork work, boolean isIsolated) {
+    private void saveProgress(
+            ProgressFile savedProgress, Grading.Result result, GradedWork work, boolean recordsFailure) {
         GradeReport ofCode = result.report().filterTests(test -> !PuzzleGrading.namesOnlyPuzzles(test.step()));
-        // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.
-        if (!isIsolated && !work.tests().isEmpty()) {
+        if (recordsFailure && !work.tests().isEmpty()) {
             savedProgress.recordFailure(
                     ofCode,
                     PrimaryFailure.of(ofCode)
@@ -178,7 +179,7 @@ final class GradeCommand extends Subcommand {
     }
 
     /** Prints and stores {@code report}. Returns the exit code. */
-    private int publish(GradedWork work, GradeReport report, boolean isIsolated, double seconds) {
+    private int publish(GradedWork work, GradeReport report, boolean recordsFailure, double seconds) {
         if (!work.leftOut().isEmpty()) {
             printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
         }
@@ -193,7 +194,7 @@ final class GradeCommand extends Subcommand {
                 .anyMatch(test -> tasks.stream().noneMatch(task -> task.tests().contains(test.name())));
         new TextReport(out(), LabHome.path(), coverage)
                 .withChecks(tasks, hasOtherTargets)
-                .offeringMoreHints(!isIsolated)
+                .offeringMoreHints(recordsFailure)
                 .print(report, seconds);
         boolean isSuccess = finishHunt(work.isSuccess(report) && areTasksDone);
 

@@ -24,7 +24,7 @@ public record LaterGap(Text description, List<StackTraceElement> callers) {
     public static final String OWN_METHOD = "tasks.own-gap";
 
     /** Whether a finding of this {@code kind} is such a call. */
-    public static boolean isKind(String kind) {
+    public static boolean isKindOfGap(String kind) {
         return KIND.equals(kind) || OWN_METHOD.equals(kind);
     }
 

@@ -184,19 +184,19 @@ public class RaftCluster extends ServerGroup {
                 Property.LIVENESS,
                 Text.sentences(
                         Text.of("raft.command-not-applied", TIMEOUT_MICROS / 1_000_000, serverCount),
-                        explainForgottenServers(requestsBefore, leaders, serverCount),
+                        explainServersWithoutRequest(requestsBefore, leaders, serverCount),
                         state(),
                         explainStall()));
     }
 
     /** Names the servers to which the {@code leaders} have sent nothing, if the others are fewer than {@code needed}. */
-    private Text explainForgottenServers(Map<Integer, Long> requestsBefore, Set<Integer> leaders, int needed) {
-        List<Address> forgotten = requestsBefore.keySet().stream()
+    private Text explainServersWithoutRequest(Map<Integer, Long> requestsBefore, Set<Integer> leaders, int needed) {
+        List<Address> withoutRequest = requestsBefore.keySet().stream()
                 .filter(node -> !leaders.contains(node) && requestsSentTo(node) == requestsBefore.get(node))
                 .map(this::address)
                 .toList();
-        return !leaders.isEmpty() && requestsBefore.size() - forgotten.size() < needed
-                ? Text.of("raft.servers-not-called", Text.list(forgotten)).breaking(ruleOfRecipients())
+        return !leaders.isEmpty() && requestsBefore.size() - withoutRequest.size() < needed
+                ? Text.of("raft.servers-not-called", Text.list(withoutRequest)).breaking(ruleOfRecipients())
                 : Text.EMPTY;
     }
 

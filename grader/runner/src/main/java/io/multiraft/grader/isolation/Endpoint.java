@@ -67,11 +67,12 @@ abstract class Endpoint {
         if (isGrader && method.getDeclaringClass() == Object.class) {
             return Text.english("run.grader-object"); // the real toString would reveal which test or oracle is calling
         }
-        if (!method.getDeclaringClass().isInstance(own(target))) {
+        Object receiver = own(target);
+        if (!method.getDeclaringClass().isInstance(receiver)) {
             throw new InvalidRecordException(Text.of("run.no-such-method", target, method.getName()));
         }
         try {
-            return called.call(own(target), arguments);
+            return called.call(receiver, arguments);
         } catch (ClassCastException e) {
             // Java's own message would name the class of the grader that was called
             throw isGrader ? new ClassCastException(Text.english("run.argument-type")) : e;

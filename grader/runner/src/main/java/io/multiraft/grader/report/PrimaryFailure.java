@@ -15,8 +15,8 @@ import java.util.Optional;
  * Chooses the failure that is described in detail and should be fixed first. One bug usually makes many tests fail, so
  * this class looks for the clearest one of the earliest task. Of those with a {@linkplain StorySize#isShort short}
  * explanation, it prefers the first {@link TestKind}, then the violation that is closest to the cause, then the fewest words.
- * If none is short, the fewest words decide. A randomized test comes last: its faults are few, but do not tell what
- * the servers did.
+ * If none is short, the fewest words decide. A randomized test comes after these: its faults are few, but do not tell
+ * what the servers did. A call of an unwritten method tells even less, so it comes last.
  */
 public final class PrimaryFailure {
     private static final int NO_TASK = Integer.MAX_VALUE;
@@ -108,7 +108,7 @@ public final class PrimaryFailure {
 
     /** A call of an unwritten method shows that something went wrong before, but not what. */
     private static boolean reachedGap(Test test) {
-        return LaterGap.isKind(test.failure().kind());
+        return LaterGap.isKindOfGap(test.failure().kind());
     }
 
     private static StorySize size(Test test) {

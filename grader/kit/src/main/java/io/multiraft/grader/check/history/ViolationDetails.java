@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.text.Text;
 import java.util.Comparator;
 import java.util.List;
@@ -71,10 +70,5 @@ public record ViolationDetails(
         Text values = omitted > 0 ? Text.of("history.or-others", shown, omitted) : shown;
         Object key = "".equals(partition) ? Text.of("history.empty-key") : partition;
         return isExhaustive ? Text.of("history.only-values", key, values) : Text.of("history.some-values", key, values);
-    }
-
-    /** The words of {@link #states}. */
-    public List<String> possibleStates() {
-        return Lists.transform(states, Text::toString);
     }
 }

@@ -161,7 +161,8 @@ class BruteForceComparisonTest {
                 .collect(Collectors.toSet());
         assertThat(violation.details().isExhaustive())
                 .isEqualTo(possibleStates.size() < PossibleStatesSearch.MAX_STATES);
-        assertThat(violation.details().possibleStates())
+        assertThat(violation.details().states())
+                .map(Object::toString)
                 .isSubsetOf(possibleStates)
                 .hasSize(Math.min(possibleStates.size(), PossibleStatesSearch.MAX_STATES));
         S state = model.initial();

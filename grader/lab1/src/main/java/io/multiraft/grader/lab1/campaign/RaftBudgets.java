@@ -17,7 +17,7 @@ import io.multiraft.node.Address;
 
 /** Checks that a group that has recovered from its faults comes to rest: it sends little, and stores little. */
 final class RaftBudgets implements Observer {
-    /** 1D.1: how many calls of compact a server may be behind, if it has been a leader that postponed them. */
+    /** 1D.1: how many compactions a former leader may still have postponed. */
     private static final long POSTPONED_COMPACTIONS = 12;
 
     /** What a server may store for an entry besides its command. */
