@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import static io.multiraft.grader.lab1.spec.RaftStep.PrevEntry.AFTER_LAST_MATCH;
+import static io.multiraft.grader.lab1.spec.RaftStep.PrevEntry.LAST_MATCH;
+
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
 import io.multiraft.grader.lab1.spec.RaftStep.RequestVoteAndLose;
@@ -64,6 +67,9 @@ final class RaftStageSteps {
                 steps.addAll(List.of(RIVAL, RaftStep.Wait.LONGEST, generator.drawStep(Kind.ALL_REPLY)));
                 steps.addAll(drawFirstStepsOfLeader(situation.get(RaftDimensions.SERVERS) - 1));
             }
+            if (stage == RaftStage.COMPACTED_LOG && random.nextBoolean()) {
+                steps.addAll(List.of(drawRequestOfNewLeader(LAST_MATCH), drawRequestOfNewLeader(AFTER_LAST_MATCH)));
+            }
             for (int i = random.nextInt(MAX_STEPS_OF_ROUND); i >= 0; i--) {
                 Kind kind = kinds.get(random.nextInt(kinds.size()));
                 steps.add(drawStep(kind));
@@ -94,6 +100,13 @@ final class RaftStageSteps {
             steps.add(new RaftStep.FinishWork(List.of(), /* hasBareMajority= */ false));
         }
         return steps;
+    }
+
+    /** Its entries are not committed, so the next leader may have others at their indexes. */
+    private RaftStep drawRequestOfNewLeader(RaftStep.PrevEntry prev) {
+        var leader = new RaftStep.Leader(/* isNew= */ true, new Pick(Draw.number(random)), /* isOldest= */ false);
+        return new RaftStep.AppendEntries(
+                leader, /* newEntries= */ 2, /* commits= */ false, prev, RaftStep.Portion.WHOLE);
     }
 
     private boolean sendsSnapshots() {
