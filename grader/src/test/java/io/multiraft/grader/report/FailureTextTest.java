@@ -56,7 +56,16 @@ class FailureTextTest {
         Text facts = Text.sentences(Text.verbatim("n1 has installed a snapshot. ".repeat(7)), fault)
                 .asSentence();
 
-        assertThat(fault.asSentence().toString())
-                .startsWith(FailureText.summary(new Finding(Property.DETERMINISM, facts)));
+        assertThat(FailureText.summary(new Finding(Property.DETERMINISM, facts), 1_000))
+                .isEqualTo("DETERMINISM: " + fault.asSentence());
+    }
+
+    @Test
+    void aSummaryGoesOnAfterTheSituationAndEndsWithAWholeSentence() {
+        Text facts = Text.of("kv.reads-in-log", 9, 2, 7, 1);
+
+        assertThat(FailureText.summary(new Finding(Property.SIZE_BUDGET, facts), 220))
+                .contains("But 9 entries were committed")
+                .endsWith("including duplicates.");
     }
 }

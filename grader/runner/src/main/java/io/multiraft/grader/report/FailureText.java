@@ -42,15 +42,26 @@ public final class FailureText {
         return lines;
     }
 
-    /** The line that states the fault: the headline of the message that gives the finding its kind. */
-    static String summary(Finding finding) {
+    /**
+     * States the fault with the message that gives the finding its kind. Such a message may begin with the situation, so
+     * the summary has as many of its sentences as fit into {@code maxColumns}, and at least one.
+     */
+    static String summary(Finding finding, int maxColumns) {
         Text facts = finding.facts();
-        String whole = GradeReport.Failure.shownLine(facts);
-        return lines(
-                        Columns.width(whole) <= MAX_HEADLINE_COLUMNS || finding.property() == Property.CRASH
-                                ? facts
-                                : facts.sentenceWith(finding.kind()))
-                .get(0);
+        List<String> sentences =
+                finding.property() == Property.CRASH || Columns.width(facts.shown()) <= MAX_HEADLINE_COLUMNS
+                        ? lines(facts).subList(0, 1)
+                        : lines(facts.sentenceWith(finding.kind()));
+        String summary = finding.property() + ": " + sentences.getFirst();
+        for (String next : sentences.subList(1, sentences.size())) {
+            String longer =
+                    Text.sentences(Text.verbatim(summary), Text.verbatim(next)).shown();
+            if (Columns.width(longer) > maxColumns) {
+                break;
+            }
+            summary = longer;
+        }
+        return Columns.shortened(summary, maxColumns);
     }
 
     /** Prints the first wrong action of the run, and then the {@code facts} of the finding. */

@@ -219,10 +219,7 @@ public final class TextReport {
         int width = WIDTH - REASON_INDENT;
         String reason = failure.property() == null
                 ? GradeReport.Failure.shownLine(failure.reason())
-                : Columns.shortened(
-                        failure.property() + ": "
-                                + FailureText.summary(new Finding(failure.property(), failure.reason())),
-                        MAX_SUMMARY_LINES * width);
+                : FailureText.summary(new Finding(failure.property(), failure.reason()), MAX_SUMMARY_LINES * width);
         Columns.wrapped(reason, width).forEach(line -> out.println(" ".repeat(REASON_INDENT) + line));
     }
 
