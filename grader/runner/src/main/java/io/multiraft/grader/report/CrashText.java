@@ -33,8 +33,8 @@ final class CrashText {
                 .findFirst()
                 .map(thrown -> thrown.values().get(1));
         if (message.orElse(null) instanceof Text objection && isOfTest(objection)) {
-            lines.add(Text.of("report.crash-in-test", actor, shortName(frame.get())));
-            lines.add(objection.capitalized().asSentence());
+            Text call = Text.of("report.crash-in-test", actor, shortName(frame.get()));
+            lines.add(Text.sentences(call, objection.capitalized().asSentence()));
         } else {
             lines.add(Text.of("report.crash", actor, shortName(type.get()), shortName(frame.get())));
             message.ifPresent(words -> lines.add(Text.of("report.crash-message", words)));
