@@ -54,7 +54,8 @@ class FollowerLogOracleTest {
         assertThatThrownBy(() -> appendEntries(3, 2, 2, 3))
                 .hasMessage(
                         "n1 accepts an AppendEntries of n2, the leader of term 3, with prevLogIndex 2 and prevLogTerm"
-                                + " 2. But the term that it last sent or confirmed for this index is 1."
+                                + " 2. The accepted prevLogTerm differs from term 1, which the follower last sent or"
+                                + " confirmed for prevLogIndex."
                                 + " AppendEntries 2: reply false if the terms"
                                 + " differ (§5.3).");
     }
