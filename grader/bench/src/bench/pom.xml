@@ -78,7 +78,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.12.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <goals>
