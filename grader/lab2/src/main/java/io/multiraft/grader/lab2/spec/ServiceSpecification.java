@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param scopes all scopes in which clients can have sessions; several if the application is a {@link ScopedStore}
  */
 record ServiceSpecification(KvLimits limits, List<Long> scopes) {
-    /** Each encoding of a client id or a sequence number stores this number in one byte. */
+    /** A higher client id or sequence number is cut off if a service stores it in too few bytes. */
     private static final long LARGEST_USUAL_NUMBER = 127;
 
     /**
