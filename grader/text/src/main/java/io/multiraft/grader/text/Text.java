@@ -202,14 +202,11 @@ public final class Text {
 
     /**
      * This message about a result that one of these {@code rules} demands. If several rules can lead to a message, the
-     * catalogue lists them all, and the model that has expected the result says which one applies.
-     *
-     * @throws IllegalArgumentException if the catalogue does not list one of them for this message
+     * catalogue lists them all, and the model that has expected the result says which one applies. Only our own tests
+     * check that list, because an omission in it must not turn a student's failure into an error.
      */
     public Text breaking(String... rules) {
-        if (!Catalogue.entry(key).rules().containsAll(List.of(rules))) {
-            throw new IllegalArgumentException("the catalogue does not list " + List.of(rules) + " for " + key);
-        }
+        assert Catalogue.entry(key).rules().containsAll(List.of(rules)) : key + List.of(rules);
         return withRules(List.of(rules));
     }
 

@@ -69,6 +69,6 @@ class TextTest {
         assertThat(List.of(named, named.limitedTo(9), named.withStrings(String::strip), Text.fromJson(named.toJson())))
                 .allMatch(text ->
                         text.rules().equals(List.of("1C.3")) && text.key().equals(named.key()));
-        assertThatThrownBy(() -> named.breaking("1A.9")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> named.breaking("1A.9")).isInstanceOf(AssertionError.class);
     }
 }
