@@ -68,12 +68,10 @@ public final class MutantEvaluation {
         long nextRun = slice.firstRun();
         while (nextRun < slice.endRunExclusive()
                 && !abandonedTests.contains(slice.test().name())) {
-            RunOutcome outcome = runner.run(slice.test(), nextRun, slice.endRunExclusive(), classes);
+            RunOutcome outcome = runner.runWithoutError(slice.test(), nextRun, slice.endRunExclusive(), classes);
             runs += Math.max(1, outcome.totals().runs());
             if (outcome.hasPassed()) {
                 return false;
-            } else if (outcome instanceof RunOutcome.GraderError) {
-                throw new BadPatchException("cannot be run: " + outcome.message());
             }
             Optional<Property> expectedProperty =
                     properties(outcome).filter(expected::contains).findFirst();

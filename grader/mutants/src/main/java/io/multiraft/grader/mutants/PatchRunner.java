@@ -132,6 +132,16 @@ public final class PatchRunner implements AutoCloseable {
         }
     }
 
+    /** Like {@link #run}, but an error in the grader ends the evaluation, even if another test would kill the patch. */
+    RunOutcome runWithoutError(TestCase test, long firstRun, long endRunExclusive, CompiledLayers classes)
+            throws BadPatchException {
+        RunOutcome outcome = run(test, firstRun, endRunExclusive, classes);
+        if (outcome instanceof RunOutcome.GraderError) {
+            throw new BadPatchException("cannot be run: " + outcome.message());
+        }
+        return outcome;
+    }
+
     /** A pool gives up after a few crashes, but the crash of one patch says nothing about the next. */
     private void replaceCrashedWorkers() {
         if (!workers.hasCrashed()) {
