@@ -232,7 +232,7 @@ public final class HintEvaluation {
                                 && !PrimaryFailure.canReplace(slice.test().name(), kind, chosen.get()))) {
                     continue;
                 }
-                if (runner.runWithoutError(slice.test(), slice.firstRun(), slice.endRunExclusive(), classes)
+                if (runner.runOrThrow(slice.test(), slice.firstRun(), slice.endRunExclusive(), classes)
                         instanceof RunOutcome.Failure outcome) {
                     killed |= MutantEvaluation.properties(outcome).anyMatch(patch.expected()::contains);
                     SingleFailure failed = new SingleFailure(slice.test(), classes, outcome);

@@ -68,7 +68,7 @@ public final class MutantEvaluation {
         long nextRun = slice.firstRun();
         while (nextRun < slice.endRunExclusive()
                 && !abandonedTests.contains(slice.test().name())) {
-            RunOutcome outcome = runner.runWithoutError(slice.test(), nextRun, slice.endRunExclusive(), classes);
+            RunOutcome outcome = runner.runOrThrow(slice.test(), nextRun, slice.endRunExclusive(), classes);
             runs += Math.max(1, outcome.totals().runs());
             if (outcome.hasPassed()) {
                 return false;

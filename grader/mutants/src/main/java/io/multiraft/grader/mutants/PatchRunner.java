@@ -132,8 +132,8 @@ public final class PatchRunner implements AutoCloseable {
         }
     }
 
-    /** Like {@link #run}, but an error in the grader ends the evaluation, even if another test would kill the patch. */
-    RunOutcome runWithoutError(TestCase test, long firstRun, long endRunExclusive, CompiledLayers classes)
+    /** Like {@link #run}, but throws after an error in the grader, so that the failure of another test cannot hide it. */
+    RunOutcome runOrThrow(TestCase test, long firstRun, long endRunExclusive, CompiledLayers classes)
             throws BadPatchException {
         RunOutcome outcome = run(test, firstRun, endRunExclusive, classes);
         if (outcome instanceof RunOutcome.GraderError) {

@@ -202,8 +202,8 @@ public final class Text {
 
     /**
      * This message about a result that one of these {@code rules} demands. If several rules can lead to a message, the
-     * catalogue lists them all, and the model that has expected the result says which one applies. Only our own tests
-     * check that list, because an omission in it must not turn a student's failure into an error.
+     * catalogue lists them all, and the model that has expected the result says which one applies. That list is checked
+     * only if assertions are enabled, because a missing entry must not turn a student's failure into an error.
      */
     public Text breaking(String... rules) {
         assert Catalogue.entry(key).rules().containsAll(List.of(rules)) : key + List.of(rules);
