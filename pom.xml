@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.multiraft</groupId>
   <artifactId>multi-raft-labs</artifactId>
-  <version>3.0.0</version>
+  <version>4.0.0</version>
   <packaging>pom</packaging>
   <name>Multi-Raft labs</name>
   <licenses>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.multiraft</groupId>
     <artifactId>multi-raft-labs</artifactId>
-    <version>3.0.0</version>
+    <version>4.0.0</version>
   </parent>
   <artifactId>lab3-configserver</artifactId>
   <name>Lab 3: config server</name>

@@ -8,7 +8,7 @@
   <version>1</version>
 
   <properties>
-    <labs.version>3.0.0</labs.version>
+    <labs.version>4.0.0</labs.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

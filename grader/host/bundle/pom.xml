@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.multiraft</groupId>
     <artifactId>multi-raft-labs</artifactId>
-    <version>3.0.0</version>
+    <version>4.0.0</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <!-- It has no code. Programs outside this repository expect the host from this artifact. -->
