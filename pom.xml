@@ -21,7 +21,6 @@
     <module>lab4-shardkv</module>
     <!-- not for students -->
     <module>grader/host</module>
-    <module>grader/host/bundle</module>
     <module>grader/testing</module>
     <module>grader/text</module>
     <module>grader/simulator</module>
@@ -260,7 +259,7 @@
       </dependency>
       <dependency>
         <groupId>io.multiraft</groupId>
-        <artifactId>lab1-raft-core</artifactId>
+        <artifactId>lab1-raft</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

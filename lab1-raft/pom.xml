@@ -8,7 +8,7 @@
     <artifactId>multi-raft-labs</artifactId>
     <version>4.0.0</version>
   </parent>
-  <artifactId>lab1-raft-core</artifactId>
+  <artifactId>lab1-raft</artifactId>
   <name>Lab 1: Raft</name>
 
   <build>

@@ -14,11 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>lab1-raft-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.multiraft</groupId>
-      <artifactId>host</artifactId>
+      <artifactId>lab1-raft</artifactId>
     </dependency>
   </dependencies>
 

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>lab1-raft-core</artifactId>
+      <artifactId>lab1-raft</artifactId>
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>

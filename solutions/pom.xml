@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>lab1-raft-core</artifactId>
+      <artifactId>lab1-raft</artifactId>
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
@@ -27,6 +27,11 @@
     <dependency>
       <groupId>io.multiraft</groupId>
       <artifactId>lab4-shardkv</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.multiraft</groupId>
+      <artifactId>host</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.iq80.leveldb</groupId>

@@ -15,10 +15,6 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>lab4-shardkv</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.multiraft</groupId>
       <artifactId>host</artifactId>
     </dependency>
   </dependencies>

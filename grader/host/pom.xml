@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>lab1-raft-core</artifactId>
+      <artifactId>lab4-shardkv</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>

@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>lab4-shardkv</artifactId>
+      <artifactId>host</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

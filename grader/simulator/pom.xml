@@ -20,7 +20,7 @@
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>lab1-raft-core</artifactId>
+      <artifactId>lab1-raft</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

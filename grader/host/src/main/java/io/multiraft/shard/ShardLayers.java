@@ -17,8 +17,9 @@ import io.multiraft.service.ServiceFactory;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import java.util.List;
 
-/** The layers of a shard server, lowest first. Each layer can come from a different implementation. */
-public record ShardLayers(RaftFactory raft, ServiceFactory service, KvStoreFactory store, ShardFactory shard) {
+/** The layers of a shard server, and how the host runs them. */
+public record ShardLayers(RaftFactory raft, ServiceFactory service, KvStoreFactory store, ShardFactory shard)
+        implements ShardServer.Layers {
 
     /** The kind of node that is recorded in the server's data directory. */
     public static final String KIND = "shard";
