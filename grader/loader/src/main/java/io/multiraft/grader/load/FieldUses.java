@@ -53,6 +53,9 @@ final class FieldUses {
     private static final Pattern IMMUTABLE_RESULTS = Pattern.compile("java/util/(List|Set|Map)\\.(of|ofEntries|copyOf)"
             + "|java/util/Collections\\.(empty|singleton|unmodifiable|nCopies).*|java/util/stream/Stream\\.toList");
 
+    private static final Pattern VIEWS =
+            Pattern.compile("java/util/\\w+\\.(reversed|keySet|values|entrySet|sequenced\\w+)\\(\\).*");
+
     /**
      * Limits the memory for the analysis of a method, which stores all variables for each instruction. The largest
      * methods of honest submissions need a tenth of this limit.
@@ -235,8 +238,17 @@ final class FieldUses {
             }
         }
 
+        /** As in {@code List.of(1, 2).reversed()}: the method has no arguments, so the previous result is its receiver. */
+        private boolean isViewOfImmutable(AbstractInsnNode source) {
+            return source instanceof MethodInsnNode call
+                    && VIEWS.matcher(call.owner + "." + call.name + call.desc).matches()
+                    && StaticFieldScanner.predecessor(call) instanceof MethodInsnNode receiver
+                    && isImmutable(receiver);
+        }
+
         private boolean isImmutable(AbstractInsnNode source) {
             return source.getOpcode() == Opcodes.ACONST_NULL
+                    || isViewOfImmutable(source)
                     || (source instanceof MethodInsnNode call
                             && IMMUTABLE_RESULTS
                                     .matcher(call.owner + "." + call.name)

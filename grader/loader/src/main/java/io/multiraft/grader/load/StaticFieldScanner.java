@@ -36,17 +36,18 @@ import org.objectweb.asm.tree.TypeInsnNode;
 final class StaticFieldScanner {
     private static final Pattern IMMUTABLE_TYPES = Pattern.compile(
             "java/lang/(Boolean|Byte|Character|Class|Double|Float|Integer|Long|Short|String|Void)|java/math/.*"
-                    + "|java/time/.*|java/util/regex/Pattern|java/nio/charset/Charset|java/nio/ByteOrder"
+                    + "|java/time/.*|java/text/ListFormat|java/util/regex/Pattern|java/nio/charset/Charset|java/nio/ByteOrder"
                     + "|java/util/(UUID|Locale|HexFormat|OptionalInt|OptionalLong|OptionalDouble|Base64\\$.*)"
                     + "|com/google/protobuf/(ByteString|TextFormat\\$Printer|GeneratedMessage|ProtocolMessageEnum"
                     + "|(Abstract)?(Message|MessageLite|Parser))|io/grpc/MethodDescriptor");
 
     /** Types with mutable content. A field of such a type is accepted if no code changes the content. */
     private static final Pattern CONTAINERS = Pattern.compile(
-            "\\[|java/util/(concurrent/)?(\\w*(List|Set|Map|Deque|Queue)" + "|Collection|BitSet|Map\\$Entry|Optional)");
+            "\\[|java/util/(concurrent/)?(\\w*(List|Set|Map|Deque|Queue|Collection)" + "|BitSet|Map\\$Entry|Optional)");
 
     private static final Pattern FUNCTIONS =
             Pattern.compile("java/util/function/.*|java/util/(Comparator|concurrent/Callable|stream/Collector)"
+                    + "|java/util/stream/Gatherer(\\$Integrator.*)?"
                     + "|java/lang/Runnable");
 
     private static final String INITIALISER = "<clinit>";

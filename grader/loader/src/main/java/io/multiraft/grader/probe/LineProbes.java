@@ -34,6 +34,10 @@ final class LineProbes {
     private final List<ProbedMethod.Block> blocks;
     private final List<Integer> lines = new ArrayList<>();
     private final Set<String> lambdas = new HashSet<>();
+
+    /** For a reader, a guard that fails only skips its case, so these instructions get no block. */
+    private final Set<AbstractInsnNode> restarts = new HashSet<>();
+
     private boolean hasBranches;
 
     /** The method's blocks are added to {@code blocks}. */
@@ -51,7 +55,11 @@ final class LineProbes {
     }
 
     ProbedMethod insert(SourceCode source, String className) {
+        PatternSwitches.correctLines(method);
         List<AbstractInsnNode> original = List.of(code.toArray());
+        original.stream()
+                .filter(instruction -> instruction.getOpcode() >= 0)
+                .forEach(instruction -> restarts.addAll(PatternSwitches.restartAt(instruction)));
         List<AbstractInsnNode> backwardJumps =
                 original.stream().filter(this::jumpsBackward).toList();
         int bodyStart = method.name.equals(ProbedMethod.CONSTRUCTOR) ? indexAfterSuperCall(original) : 0;
@@ -128,8 +136,11 @@ final class LineProbes {
     private void reportBlocks(List<AbstractInsnNode> instructions) {
         boolean beginsLine = false;
         boolean followsBranch = false;
+        boolean followsGuard = false;
         for (AbstractInsnNode instruction : instructions) {
-            if (instruction instanceof LineNumberNode number) {
+            if (restarts.contains(instruction)) {
+                followsGuard = true;
+            } else if (instruction instanceof LineNumberNode number) {
                 lines.add(number.line);
                 beginsLine = true;
             } else if (instruction instanceof FrameNode || (instruction instanceof JumpInsnNode && !beginsLine)) {
@@ -137,8 +148,10 @@ final class LineProbes {
                 hasBranches = true;
             } else if (!beginsLine && isImplicitDefault(instruction)) {
                 followsBranch = false;
-            } else if (instruction.getOpcode() >= 0 && (beginsLine || (followsBranch && !isTruthValue(instruction)))) {
+            } else if (instruction.getOpcode() >= 0
+                    && (beginsLine || followsGuard || (followsBranch && !isTruthValue(instruction)))) {
                 reportBlock(instruction, beginsLine);
+                followsGuard = false;
                 beginsLine = false;
                 followsBranch = instruction instanceof JumpInsnNode;
             }

@@ -54,6 +54,28 @@ class BytecodeScannerTest {
     }
 
     @Test
+    void theAdditionsOfJava18To25AreAccepted() throws IOException {
+        BytecodeScanner.Findings findings = scan("""
+                static final SequencedCollection<String> NAMES = List.of("a", "b");
+                static final SequencedCollection<String> BACKWARDS = List.of("a", "b").reversed();
+                static final SequencedMap<String, Long> TERMS = Collections.unmodifiableSequencedMap(new TreeMap<>());
+                static final java.util.stream.Gatherer<Long, ?, List<Long>> PAIRS = java.util.stream.Gatherers.windowFixed(2);
+                static final java.text.ListFormat WORDS = java.text.ListFormat.getInstance();
+                Object all() { return List.of(NAMES, BACKWARDS, TERMS.firstEntry()); }
+                Object mixed() { return java.util.stream.Stream.of(1, "x", true); }
+                Object result(java.util.concurrent.CompletableFuture<String> done) {
+                    return switch (done.state()) {
+                        case SUCCESS -> done.resultNow();
+                        case FAILED -> done.exceptionNow();
+                        case RUNNING, CANCELLED -> "";
+                    };
+                }
+                """);
+        assertThat(findings.forbiddenUses()).isEmpty();
+        assertThat(findings.nondeterministicUses()).isEmpty();
+    }
+
+    @Test
     void theNumberAndLengthOfFindingsAreLimited() throws IOException {
         String name = "x".repeat(1_000);
         BytecodeScanner.Findings findings =

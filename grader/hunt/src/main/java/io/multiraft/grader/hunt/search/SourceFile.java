@@ -5,9 +5,7 @@ import static io.multiraft.grader.mutants.generated.Operators.text;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-import com.github.javaparser.JavaParser;
 import com.github.javaparser.ParseResult;
-import com.github.javaparser.ParserConfiguration;
 import com.github.javaparser.Position;
 import com.github.javaparser.ast.CompilationUnit;
 import com.github.javaparser.ast.Node;
@@ -19,6 +17,7 @@ import com.google.common.collect.Multimaps;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.hunt.PlantedBug;
+import io.multiraft.grader.mutants.JavaSyntax;
 import io.multiraft.grader.mutants.generated.Mutations;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -99,10 +98,7 @@ final class SourceFile {
                 .orElse(StandardCharsets.ISO_8859_1);
         source = new String(content, encoding);
         lines = List.of(source.split("(?<=\\n)|(?<=\\r)(?!\\n)"));
-        ParseResult<CompilationUnit> parsed = new JavaParser(new ParserConfiguration()
-                        .setLanguageLevel(ParserConfiguration.LanguageLevel.RAW)
-                        .setAttributeComments(false))
-                .parse(source);
+        ParseResult<CompilationUnit> parsed = JavaSyntax.parse(source);
         isParsed = parsed.isSuccessful();
         parsed.ifSuccessful(unit ->
                 unit.stream().filter(CallableDeclaration.class::isInstance).forEach(methods::add));

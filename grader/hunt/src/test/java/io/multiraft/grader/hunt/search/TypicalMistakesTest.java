@@ -23,6 +23,13 @@ class TypicalMistakesTest {
                 .replace("\n", "\r\n");
     }
 
+    @Test
+    void aFileMayUseAllOfJava25() {
+        String body = "enum E { X } return switch (a) { case R(int _) -> { yield 1; } default -> 0; };";
+        assertThat(new SourceFile(PATH, source(body).getBytes(StandardCharsets.UTF_8)).isParsed())
+                .isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             return a<b;                   # return a<=b;
