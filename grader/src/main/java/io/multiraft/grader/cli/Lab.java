@@ -12,6 +12,7 @@ import io.multiraft.grader.cluster.cli.ServerCommand;
 import io.multiraft.grader.console.Arguments;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.console.LanguageChoice;
+import io.multiraft.grader.files.DamagedFileException;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.hunt.cli.HuntCommand;
@@ -217,6 +218,9 @@ public final class Lab implements Callable<Integer> {
         } else if (exception instanceof IncompleteException) {
             command.getErr().println("lab: " + exception.getMessage());
             return ExitCode.FAILURE;
+        } else if (exception instanceof DamagedFileException damaged) {
+            command.getErr().println(Text.format("cli.damaged-file", damaged.file()));
+            return ExitCode.CANNOT_START;
         } else if (exception instanceof InvalidPathException invalid) {
             command.getErr().println(Text.format("cli.invalid-file-name", invalid.getInput(), invalid.getReason()));
             return ExitCode.CANNOT_START;

@@ -41,6 +41,23 @@ class ProgressFileTest {
         FileAccess.write(home.resolve("lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java"), code);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "null",
+                "{}",
+                "{\"results\": {\"electionsUnderRandomFaults\": null}}",
+                "{\"results\": {\"electionsUnderRandomFaults\": {}}}",
+                "{\"results\": {}, \"failure\": {}}"
+            })
+    void aFileThatLacksValuesCountsAsEmpty(String content) {
+        FileAccess.write(home.resolve(".lab/progress.json"), content);
+        ProgressFile progress = new ProgressFile(home);
+
+        assertThat(progress.steps(TESTS)).allMatch(step -> step.passed() == 0);
+        assertThat(progress.lastFailure()).isEmpty();
+    }
+
     private static List<TestCase> testsOf(String step) {
         return TESTS.stream().filter(test -> test.step().equals(step)).toList();
     }

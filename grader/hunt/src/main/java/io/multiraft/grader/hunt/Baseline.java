@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -49,6 +50,11 @@ public record Baseline(
     private static final int MODEL_BASED_RUNS = 50;
 
     private static final int RANDOMIZED_RUNS = 10;
+
+    /** Refuses the content of a damaged file. */
+    public Baseline {
+        Objects.requireNonNull(runs, "runs");
+    }
 
     /**
      * Runs the tests of the lab of {@code step} on the original, exactly as the hunt runs them. Earlier gradings do not

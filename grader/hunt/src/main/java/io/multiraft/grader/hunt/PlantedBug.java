@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -41,6 +42,13 @@ public record PlantedBug(
         List<String> rules,
         Divergence divergence,
         Baseline baseline) {
+    /** Refuses the content of a damaged file. */
+    public PlantedBug {
+        Objects.requireNonNull(step, "step");
+        Objects.requireNonNull(file, "file");
+        Objects.requireNonNull(content, "content");
+    }
+
     /**
      * What a search is asked for.
      *

@@ -59,6 +59,7 @@ public record ResultFolder(Path root) {
     /** The submissions for a lab, and the name of the folder or archive of each. */
     record ClassList(List<String> submissions, Map<String, String> files) {
         ClassList {
+            submissions = List.copyOf(submissions); // refuses a damaged file
             files = files == null ? new TreeMap<>() : new TreeMap<>(files);
         }
     }

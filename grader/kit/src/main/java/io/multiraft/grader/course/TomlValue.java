@@ -111,10 +111,11 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
 
     /** This value as a whole number of at least {@code min}. */
     public int wholeNumber(int min) {
-        if (!WHOLE_NUMBER.matcher(string().strip()).matches() || node.asDouble() < min) {
+        String number = string().strip();
+        if (!WHOLE_NUMBER.matcher(number).matches() || Double.parseDouble(number) < min) {
             throw mistake(Text.format("course.toml-no-number", key(), min));
         }
-        return (int) node.asDouble();
+        return (int) Double.parseDouble(number);
     }
 
     /** The exception that reports {@code message} at this value. */

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -30,6 +31,12 @@ public record Skeleton(String module, Map<String, String> files) {
 
     private static final String SOLUTIONS = "solutions/src/main/java";
     private static final String SOLUTIONS_PACKAGE = "io.multiraft.solutions.";
+
+    /** Refuses the content of a damaged file. */
+    public Skeleton {
+        Objects.requireNonNull(module, "module");
+        Objects.requireNonNull(files, "files");
+    }
 
     /**
      * The labs, for example {@code lab1}, for which the repository contains a reference solution.

@@ -5,6 +5,7 @@ import io.multiraft.grader.files.Json;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -24,6 +25,11 @@ public record CodeSummary(List<Event> events, Listing listing, long lastEvent, S
     /** An event of {@code node}, or a call of a test without a network; then {@code node} is empty. */
     public record Event(long number, String node, EventCode code) {}
 
+    /** Refuses the content of a damaged file. */
+    public CodeSummary {
+        Objects.requireNonNull(events, "events");
+    }
+
     /** The file with the summary of the run whose trace or page is {@code file}. */
     public static Path fileBeside(Path file) {
         return file.resolveSibling(
@@ -33,7 +39,7 @@ public record CodeSummary(List<Event> events, Listing listing, long lastEvent, S
     /** The summary of the run whose trace or page is {@code file}; empty if there is none that can be read. */
     public static Optional<CodeSummary> readBeside(Path file) {
         try {
-            return Optional.ofNullable(Json.read(fileBeside(file), CodeSummary.class));
+            return Optional.of(Json.read(fileBeside(file), CodeSummary.class));
         } catch (UncheckedIOException e) {
             return Optional.empty();
         }

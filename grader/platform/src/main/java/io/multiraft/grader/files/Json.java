@@ -4,6 +4,7 @@ package io.multiraft.grader.files;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonFactory;
@@ -51,16 +52,23 @@ public final class Json {
     /**
      * Reads a file.
      *
-     * @throws UncheckedIOException if the file cannot be read or its content is not a {@code type} in JSON
+     * @throws UncheckedIOException if the file cannot be read; a {@link DamagedFileException} if its content is not a
+     *     {@code type} in JSON
      */
     public static <T> T read(Path file, Class<T> type) {
-        return reading(() -> MAPPER.readValue(FileAccess.readBytes(file), type));
+        byte[] content = FileAccess.readBytes(file);
+        try {
+            return reading(() -> MAPPER.readValue(content, type));
+        } catch (UncheckedIOException e) {
+            throw new DamagedFileException(file, e.getCause());
+        }
     }
 
     /** Lets damaged content fail like a file that cannot be read, because callers treat both alike. */
     private static <T> T reading(Supplier<T> content) {
         try {
-            return content.get();
+            return Optional.ofNullable(content.get())
+                    .orElseThrow(() -> new UncheckedIOException(new IOException("the content is null")));
         } catch (JacksonException e) {
             throw new UncheckedIOException(new IOException(e.getMessage(), e));
         }

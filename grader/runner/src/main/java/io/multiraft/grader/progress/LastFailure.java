@@ -37,6 +37,8 @@ public record LastFailure(
         ImplementationChoice implementation) {
     /** Gives a stored failure today's name of its test, and adds what it may lack. */
     public LastFailure {
+        Objects.requireNonNull(step, "step");
+        Objects.requireNonNull(test, "test");
         test = test == null ? null : TestNames.current(test);
         rules = Objects.requireNonNullElse(rules, List.of());
     }

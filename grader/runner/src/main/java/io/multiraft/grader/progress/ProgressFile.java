@@ -67,6 +67,8 @@ public final class ProgressFile {
             String grader,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean passedWithOtherGrader) {
         StoredResult {
+            Objects.requireNonNull(status, "status");
+            Objects.requireNonNull(sources, "sources");
             rules = Objects.requireNonNullElse(rules, List.of());
         }
 
@@ -82,6 +84,10 @@ public final class ProgressFile {
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Content(String currentStep, Map<String, StoredResult> results, LastFailure failure, SeenHint seenHint) {
         static final Content EMPTY = new Content(null, Map.of(), null, null);
+
+        Content {
+            results.values().forEach(Objects::requireNonNull);
+        }
     }
 
     private final Path home;

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -23,6 +24,12 @@ import java.util.Optional;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record CodeOfPage(String implementation, Map<Layer, String> classes) {
     private static final String OWN_CODE = "mine";
+
+    /** Refuses the content of a damaged file. */
+    public CodeOfPage {
+        Objects.requireNonNull(implementation, "implementation");
+        Objects.requireNonNull(classes, "classes");
+    }
 
     static void write(Path page, PlannedTest planned) {
         Map<Layer, String> classes = new EnumMap<>(Layer.class);

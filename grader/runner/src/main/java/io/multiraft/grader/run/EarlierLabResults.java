@@ -62,7 +62,12 @@ final class EarlierLabResults {
      * @param counting has only the required tests with points, and none that has failed only because of wasted work.
      *     Nothing else may block a later step
      */
-    record Results(LabResult all, LabResult counting) {}
+    record Results(LabResult all, LabResult counting) {
+        Results {
+            Objects.requireNonNull(all, "all");
+            Objects.requireNonNull(counting, "counting");
+        }
+    }
 
     private final Supplier<TestCatalogue> catalogue;
     private final LayerCompiler compiler;

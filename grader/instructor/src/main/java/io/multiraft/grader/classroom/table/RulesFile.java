@@ -188,7 +188,7 @@ final class RulesFile {
 
     private double number(TomlValue value) {
         String number = value.node().isNumber()
-                ? Double.toString(value.node().asDouble())
+                ? Double.toString(value.node().numberValue().doubleValue())
                 : value.string().strip();
         if (!number.matches("[+-]?\\d+(\\.\\d+)?(E-?\\d)?")) {
             throw value.mistake(value.key() + " must be a number, such as 2 or 1.5");

@@ -134,6 +134,7 @@ class RulesFileTest {
             [weights];lab1 ＝ 30                       | class.toml:2: the character ＝ (U+FF1D
             [weights];lab1 = 1,5                      | class.toml:2: write a decimal number with a point
             [[corrections]];student = "1003";lab = "lab1";percent = 1;points = 1;why = "x" | class.toml:1: this correction needs either
+            [weights];lab1 = 1e999                    | class.toml:2: lab1 must be a number
             [weights];lab1 = nan                      | class.toml:2: lab1 must be a number
             [weights];lab1 = 0                        | all weights are 0
             [days-late.lab1];1004 = 1;1003 = -1       | class.toml:3: 1003 must not be negative
