@@ -19,7 +19,6 @@
     <module>lab2-kv</module>
     <module>lab3-configserver</module>
     <module>lab4-shardkv</module>
-    <!-- not for students -->
     <module>grader/host</module>
     <module>grader/testing</module>
     <module>grader/text</module>
@@ -43,7 +42,6 @@
     <module>grader/explore</module>
     <module>grader/instructor</module>
     <module>grader</module>
-    <!-- end -->
   </modules>
 
   <properties>
@@ -56,7 +54,6 @@
     <lab.test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</lab.test.jit>
     <!-- options for the JVMs of tests that only some operating systems accept -->
     <lab.test.system></lab.test.system>
-    <!-- not for students -->
     <!-- The first level of tests; the profiles "ci" and "release" choose the others. -->
     <lab.test.tags>!ci &amp; !release</lab.test.tags>
     <!-- after this time, a single test counts as hanging -->
@@ -71,12 +68,13 @@
     <!-- A CDS archive works only with the jar. -->
     <lab.test.skipArchive>true</lab.test.skipArchive>
     <lab.test.archive></lab.test.archive>
-    <!-- end -->
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- the latest patch release of the version that this gRPC is built with -->
     <netty.version>4.2.22.Final</netty.version>
     <surefire.version>3.7.0</surefire.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <exec-plugin.version>3.8.1</exec-plugin.version>
     <junit.version>6.1.3</junit.version>
     <!-- Never newer: from 1.10 on, its authors ask that coding agents do not use it. See ADR 52. -->
     <jqwik.version>1.9.3</jqwik.version>
@@ -91,7 +89,7 @@
     <assertj.version>3.27.7</assertj.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-csv.version>1.14.1</commons-csv.version>
-    <fastexcel.version>0.20.2</fastexcel.version>
+    <fastexcel.version>0.20.4</fastexcel.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <archunit.version>1.5.1</archunit.version>
     <error-prone.version>2.54.0</error-prone.version>
@@ -230,7 +228,7 @@
       <dependency>
         <groupId>org.dhatim</groupId>
         <artifactId>fastexcel-reader</artifactId>
-        <version>${fastexcel.version}</version>
+        <version>0.20.2</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
@@ -401,16 +399,14 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.16.0</version>
+          <version>${compiler-plugin.version}</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <!-- not for students -->
             <compilerArgs>
               <!-- The generated messages fall through their cases; Error Prone checks our own code for this. -->
               <arg>-Xlint:all,-processing,-serial,-fallthrough</arg>
             </compilerArgs>
-            <!-- end -->
           </configuration>
         </plugin>
         <plugin>
@@ -422,17 +418,12 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <lab.home>${maven.multiModuleProjectDirectory}</lab.home>
-              <!-- not for students -->
               <lab.test.seconds>${lab.test.seconds}</lab.test.seconds>
-              <!-- end -->
             </systemPropertyVariables>
-            <!-- not for students -->
             <groups>${lab.test.tags}</groups>
             <forkCount>${lab.test.forks}</forkCount>
-            <!-- end -->
           </configuration>
         </plugin>
-        <!-- not for students -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
@@ -441,12 +432,10 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>${exec-plugin.version}</version>
         </plugin>
-        <!-- end -->
       </plugins>
     </pluginManagement>
-    <!-- not for students -->
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -513,10 +502,8 @@
         </configuration>
       </plugin>
     </plugins>
-    <!-- end -->
   </build>
 
-  <!-- not for students -->
   <profiles>
     <profile>
       <!-- A test that is named runs whatever its level is, and may update generated files in the repository. -->
@@ -621,7 +608,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The tests look at the reference, the grader itself never links to it; a student's repository may be without. -->
+      <!-- The tests look at the reference; the grader itself never links to it, and builds without it. -->
       <id>tested</id>
       <activation>
         <file>
@@ -686,11 +673,46 @@
                       <targets>
                         <fileset dir="${project.build.directory}" erroronmissingdir="false">
                           <include name="generated-sources/protobuf/" />
+                          <include name="classes/generated-sources/" />
                           <include name="protobuf-maven-plugin/**/incremental-build-cache/" />
                         </fileset>
                       </targets>
                     </dependset>
                   </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The jar of a lab carries its generated sources, because students get these instead of the generator. -->
+      <id>is-lab</id>
+      <activation>
+        <file>
+          <exists>${basedir}/skeleton.sha256</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>generated-sources</id>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.outputDirectory}/generated-sources</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${project.build.directory}/generated-sources/protobuf</directory>
+                    </resource>
+                  </resources>
                 </configuration>
               </execution>
             </executions>
@@ -746,5 +768,4 @@
       </build>
     </profile>
   </profiles>
-  <!-- end -->
 </project>

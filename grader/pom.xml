@@ -272,6 +272,18 @@
                 </configuration>
               </execution>
               <execution>
+                <id>student-project</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <workingDirectory>${project.build.directory}</workingDirectory>
+                  <commandlineArgs>-cp grader.jar io.multiraft.grader.maven.StudentProject lib student-project</commandlineArgs>
+                </configuration>
+              </execution>
+              <execution>
                 <!-- The CDS archive for the processes that the integration tests start. -->
                 <id>class-archive</id>
                 <phase>pre-integration-test</phase>

@@ -37,7 +37,6 @@
         <include>*.md</include>
         <include>LICENSE</include>
         <include>lab.cmd</include>
-        <include>pom.xml</include>
         <include>.editorconfig</include>
         <include>.gitattributes</include>
         <include>.gitignore</include>
@@ -46,13 +45,11 @@
         <include>.vscode/tasks.json</include>
         <include>docs/**</include>
         <include>lab?-*/README*.md</include>
-        <include>lab?-*/pom.xml</include>
         <include>lab?-*/skeleton.sha256</include>
         <include>lab?-*/src/main/**</include>
         <include>solutions/*.md</include>
         <include>solutions/src/main/**</include>
         <include>grader/README*.md</include>
-        <include>grader/host/pom.xml</include>
         <include>grader/host/src/main/**</include>
         <include>grader/points.properties</include>
         <include>grader/puzzles/**</include>
@@ -60,9 +57,15 @@
         <include>grader/lab?/src/test/variants/**</include>
       </includes>
       <excludes>
+        <exclude>docs/examples/client/pom.xml</exclude>
         <exclude>docs/site/node_modules/**</exclude>
         <exclude>docs/site/target/**</exclude>
       </excludes>
+    </fileSet>
+    <!-- the POMs that students get, because ours need the sources of the grader -->
+    <fileSet>
+      <directory>${project.build.directory}/student-project</directory>
+      <outputDirectory />
     </fileSet>
     <!-- for ./lab tests NAME with the option that prints the source -->
     <fileSet>

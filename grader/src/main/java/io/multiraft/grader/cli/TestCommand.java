@@ -7,9 +7,9 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.maven.StudentProject;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.run.Scenarios;
-import io.multiraft.grader.run.ScenariosPom;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.skeleton.Skeleton;
@@ -72,7 +72,7 @@ final class TestCommand extends CommandOutput {
                         .replace("{name}", name));
         printLine(Text.format("cli.wrote", home.relativize(source)));
         if (isScenario) {
-            ScenariosPom.addTo(home);
+            StudentProject.addScenariosTo(home);
             printLine(Text.format("cli.run-new-scenario", name));
         } else {
             printLine(Text.format("cli.run-new-test", name));

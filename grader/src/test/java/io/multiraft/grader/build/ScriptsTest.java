@@ -63,7 +63,7 @@ class ScriptsTest {
         assertThat(run(0, ".ci/release --list --part 1/2; .ci/release --list --part 2/2")
                         .lines())
                 .contains("arm", "tests", "mutants-lab1", "mutants-lab2", "variants-1", "variants-6")
-                .hasSize(15)
+                .hasSize(16)
                 .doesNotHaveDuplicates();
         run(0, ".ci/release mutants-lab{1,2} variants-{1..6}");
         assertThat(Files.readAllLines(folder.resolve("calls")))

@@ -5,14 +5,12 @@ import static io.multiraft.grader.cli.LabCommand.outputOf;
 import static io.multiraft.grader.testing.SampleFiles.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,18 +134,5 @@ class StudentComputerTest {
         assertThat(asStudent("echo >../broken/grader/grader.jar; ../broken/lab todo")
                         .exitCode())
                 .isEqualTo(3);
-    }
-
-    @Test
-    void theModulesNeedNoGeneratedSources() {
-        String pom = FileAccess.read(folder.resolve("origin/lab2-kv/pom.xml"));
-        assertThat(pom).doesNotContain("protobuf-maven-plugin", "<artifactId>host<");
-        assertThat(Pattern.compile("<systemPath>.*/(.*)</systemPath>")
-                        .matcher(pom)
-                        .results())
-                .hasSize(3)
-                .allSatisfy(
-                        jar -> assertThat(folder.resolve("origin/grader/lib").resolve(jar.group(1)))
-                                .exists());
     }
 }

@@ -4,10 +4,12 @@ package io.multiraft.grader.hunt;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.maven.StudentProject;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.HuntLayers;
 import io.multiraft.grader.run.TestCase;
@@ -15,17 +17,20 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * A copy of a student's packages with a planted bug. Its launchers start the grader of the repository around it, so
  * that the usual commands work on the copy. It never contains the key.
  */
 public record HuntFolder(Path path) {
+    private static final Pattern STUDENT_FILE = Pattern.compile(".*/io/multiraft/lab\\d/.*");
     /** The hunt in whose folder this command was started. */
     public static Optional<HuntFolder> current() {
         Path home = LabHome.path();
@@ -104,9 +109,28 @@ public record HuntFolder(Path path) {
         return openTests().isEmpty();
     }
 
-    /** Lets an IDE find the given code, also after the folder has moved to another repository. */
+    /** Lets an IDE and Maven compile the copy: adds the given code of the grader's repository, and the POMs. */
     public void updateProject() {
-        MavenProject.update(path);
+        Path repository = LabHome.repositoryOf(LabHome.path());
+        List<String> modules = StudentProject.allModules().reversed().stream()
+                .dropWhile(module -> !Files.isDirectory(path.resolve(module)))
+                .toList()
+                .reversed();
+        SortedMap<String, byte[]> files = StudentProject.onlyLabs(modules);
+        for (String module : modules) {
+            for (Path file : FileAccess.filesIn(repository.resolve(module).resolve("src/main"))) {
+                String name = FileAccess.relativePath(repository, file);
+                if (!STUDENT_FILE.matcher(name).matches() && !SolutionFiles.isLeftover(name)) {
+                    files.putIfAbsent(name, FileAccess.readBytes(file));
+                }
+            }
+        }
+        files.forEach((name, content) -> {
+            Path file = path.resolve(name);
+            if (!Files.exists(file) || !Arrays.equals(content, FileAccess.readBytes(file))) {
+                FileAccess.write(file, content);
+            }
+        });
     }
 
     /** Replaces the folder by {@code code} with {@code bug}. All files get the same time, so that none stands out. */

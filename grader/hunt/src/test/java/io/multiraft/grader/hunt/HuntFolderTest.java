@@ -18,6 +18,25 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HuntFolderTest {
     @Test
+    void theCopyIsAMavenProjectWithTheGivenCodeOfItsLabs(@TempDir Path folder) {
+        String file = "lab2-kv/src/main/java/io/multiraft/lab2/Store.java";
+        new HuntFolder(folder)
+                .write(
+                        new TreeMap<>(),
+                        new PlantedBug("2A", "", file, 1, "", "", List.of(), null, null, List.of(), null, null));
+
+        assertThat(FileAccess.readAll(folder).keySet())
+                .contains(
+                        "pom.xml",
+                        "lab1-raft/pom.xml",
+                        "lab1-raft/src/main/java/io/multiraft/raft/Raft.java",
+                        "lab2-kv/src/main/java/io/multiraft/kv/rpc/KvRequest.java")
+                .noneMatch(name -> name.startsWith("lab3"))
+                .filteredOn(name -> name.contains("/multiraft/lab"))
+                .containsExactly(file);
+    }
+
+    @Test
     @DisabledOnOs(OS.WINDOWS)
     void allFilesLookAlikeAndTheLauncherFindsTheRepository(@TempDir Path root) throws IOException {
         Path folder = root.toRealPath().resolve("a b/$c");

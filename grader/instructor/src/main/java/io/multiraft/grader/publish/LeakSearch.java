@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
 /** Searches the files and the history of a students' repository for what the instructor has not meant to publish. */
 final class LeakSearch {
     /** What trying the labs leaves behind, and the {@code .gitignore} of the repository keeps out of Git. */
-    private static final Pattern IGNORED = Pattern.compile("(\\.lab|(lab\\d-\\w+/|scenarios/)?target)/.*");
+    private static final Pattern IGNORED =
+            Pattern.compile("(\\.lab|(lab\\d-\\w+/|scenarios/|grader/ide/|docs/examples/client/)?target)/.*");
 
     private static final Pattern UNPACKED_JAR = Pattern.compile("\\.lab/classes/[^/]*-published/.*");
 

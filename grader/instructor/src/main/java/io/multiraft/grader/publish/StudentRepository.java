@@ -12,8 +12,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.run.Scenarios;
-import io.multiraft.grader.run.ScenariosPom;
+import io.multiraft.grader.maven.StudentProject;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
 import io.multiraft.grader.skeleton.Skeleton;
@@ -39,6 +38,7 @@ import java.util.stream.Collectors;
  */
 public final class StudentRepository {
     private static final String LAUNCHER = "lab";
+    private static final String LIBRARIES = "grader/lib";
 
     /** Has the code of the repository's language, unless that is English. */
     private static final String LANGUAGE = "grader/language.txt";
@@ -157,17 +157,14 @@ public final class StudentRepository {
         for (String lab : labs) {
             Skeleton skeleton = skeletons.get(lab);
             String module = skeleton.module() + "/";
-            copy(
-                    module + "pom.xml",
-                    text -> StudentPom.withGeneratedClasses(withHostLibraries(lab, text), jarsUpTo(lab)));
             givenSources(home, skeleton.module()).forEach(file -> copy(file, text -> text));
             skeleton.in(language).files().forEach((name, text) -> add(module + name, text));
         }
-        copy(
-                "pom.xml",
-                text -> StudentPom.withoutUnusedPlugins(withoutOtherModules(
-                                StudentPom.withoutHostModule(StudentText.withoutOmittedParts(text))))
-                        .replace("  </modules>", "    <module>" + Scenarios.NAME + "</module>\n  </modules>"));
+        List<String> jars = files.subMap(LIBRARIES + "/", LIBRARIES + "0").keySet().stream()
+                .map(jar -> jar.substring(LIBRARIES.length() + 1))
+                .toList();
+        files.putAll(StudentProject.withGrader(
+                skeletons.values().stream().map(Skeleton::module).toList(), jars));
     }
 
     /** The given source files of a module, as paths in {@code repository}. */
@@ -178,34 +175,11 @@ public final class StudentRepository {
                 .toList();
     }
 
-    /** The later labs get these libraries through lab 1. */
-    private String withHostLibraries(String lab, String pom) {
-        return lab.equals(Layer.RAFT.lab()) ? StudentPom.withLibrariesOf(read("grader/host/pom.xml"), pom) : pom;
-    }
-
-    /** The names of the jars with the given code of {@code lab}, of the labs before it, and of the host. */
-    private List<String> jarsUpTo(String lab) {
-        return files.keySet().stream()
-                .filter(name -> name.matches("grader/lib/(host|lab[1-" + lab.substring("lab".length()) + "])-.*"))
-                .map(name -> name.substring("grader/lib/".length()))
-                .toList();
-    }
-
-    private String withoutOtherModules(String pom) {
-        return pom.lines()
-                .filter(line -> !line.matches(" *<module>.*") || labs.stream().anyMatch(line::contains))
-                .collect(Collectors.joining("\n", "", "\n"));
-    }
-
     /** What students need to read the tests, and to write their own. */
     private void addTestKit() {
         new TestSources(home)
                 .files()
                 .forEach((name, file) -> add(TestSources.FOLDER + "/" + name, TextFile.read(file)));
-        add(
-                ScenariosPom.PATH,
-                ScenariosPom.text(
-                        home, files.subMap("grader/lib/", "grader/lib0").keySet()));
     }
 
     private void addToolFiles() {

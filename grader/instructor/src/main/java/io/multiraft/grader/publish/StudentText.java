@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Adapts a page of the documentation or a {@code pom.xml} for students. The lines from {@code <!-- not for students
+ * Adapts a page of the documentation for students. The lines from {@code <!-- not for students
  * -->} to {@code <!-- end -->} are removed.
  */
 final class StudentText {

@@ -62,7 +62,7 @@ public enum Layer {
     }
 
     /** The interfaces that an implementation of the layer provides. */
-    List<Class<?>> factories() {
+    public List<Class<?>> factories() {
         return factories;
     }
 
