@@ -22,20 +22,21 @@ jobs:
       image: node:26-trixie
       options: --privileged --init # the sandbox and the test of a full disk create namespaces
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           cache: maven
           java-version: 25
-      - uses: stCarolas/setup-maven@v5
+      - uses: stCarolas/setup-maven@v5.1
         with:
           maven-version: 3.10.3
+      - uses: mamba-org/setup-micromamba@v3
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/install
       - run: .ci/release --part ${{ matrix.part }}/4
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.part }}
           path: |
@@ -47,13 +48,13 @@ jobs:
     timeout-minutes: 300
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           cache: maven
           java-version: 25
-      - uses: stCarolas/setup-maven@v5
+      - uses: stCarolas/setup-maven@v5.1
         with:
           maven-version: 3.10.3
       - name: Check this week's part, so that all are checked in eight weeks
