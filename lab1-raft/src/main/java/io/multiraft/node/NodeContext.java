@@ -25,7 +25,8 @@ public interface NodeContext {
     /**
      * Runs {@code task} once, in a separate event, after {@code delay}.
      *
-     * @param name at most 1,000 characters; the timer replaces a timer of the same name that has not fired yet
+     * @param name at most 1,000 characters; the timer replaces a timer of the same name that has not fired yet.
+     *     Each layer of a node has names of its own
      * @param delay not negative
      */
     void setTimer(String name, Duration delay, Runnable task);

@@ -9,6 +9,7 @@ import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.kv.rpc.KvServiceGrpc;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Reply;
@@ -29,7 +30,7 @@ public final class KvServer implements Node {
 
     @Override
     public void start(NodeContext context, Services services) {
-        service.start(context, services);
+        service.start(new LayerContext(context, "service"), services);
         services.handleAsync(KvServiceGrpc.getDoCommandMethod(), this::doCommand);
     }
 

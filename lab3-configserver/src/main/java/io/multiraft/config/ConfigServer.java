@@ -9,6 +9,7 @@ import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.config.rpc.ErrorCode;
 import io.multiraft.node.Address;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Reply;
@@ -37,7 +38,7 @@ public final class ConfigServer implements Node {
 
     @Override
     public void start(NodeContext context, Services services) {
-        service.start(context, services);
+        service.start(new LayerContext(context, "service"), services);
         services.handleAsync(ConfigServiceGrpc.getDoCommandMethod(), this::doCommand);
     }
 

@@ -7,6 +7,7 @@ import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.service.ServerRotation;
@@ -91,7 +92,7 @@ public final class RetryingConfigClient implements ConfigClient {
 
     @Override
     public void start(NodeContext nodeContext, Services services) {
-        context = nodeContext;
+        context = new LayerContext(nodeContext, "config client");
         clientId = context.random().nextLong();
     }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.shard;
 
-import io.multiraft.node.ForwardingNodeContext;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.NodeContext;
 import io.multiraft.storage.Storage;
 
 /** The context of a {@link ShardMember}. It has no storage, because records written there would not be replicated. */
-final class ContextWithoutStorage extends ForwardingNodeContext {
+final class ContextWithoutStorage extends LayerContext {
     ContextWithoutStorage(NodeContext context) {
-        super(context);
+        super(context, "shard");
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.multiraft.config.ConfigClient;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.node.Address;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
@@ -45,7 +46,8 @@ public final class ShardServer implements Node {
      * @param configServers all config servers, at least one
      * @throws IllegalArgumentException if {@code gid} is 0, which marks buckets without an owner
      */
-    public ShardServer(Layers layers, long gid, List<Address> members, List<Address> configServers, ShardOptions options) {
+    public ShardServer(
+            Layers layers, long gid, List<Address> members, List<Address> configServers, ShardOptions options) {
         this(layers, gid, members, new RetryingConfigClient(configServers, options.configClient()), options);
     }
 
@@ -65,7 +67,7 @@ public final class ShardServer implements Node {
 
     @Override
     public void start(NodeContext context, Services services) {
-        service.start(context, services);
+        service.start(new LayerContext(context, "service"), services);
         configClient.start(context, services);
         member.start(new ContextWithoutStorage(context), service, configClient);
         services.handleAsync(ShardKvServiceGrpc.getDoCommandMethod(), member::doCommand);

@@ -126,7 +126,7 @@ class IsolatedGradingTest {
         String code = HostileSubmission.named("reads-its-storage-again-and-again")
                 .sections()
                 .get("start");
-        assertThat(gradeWith("eve", Map.of(), "start", code).out()).contains("SIZE_BUDGET", "read more than 250 MB");
+        assertThat(gradeWith("eve", Map.of(), "start", code).out()).contains("SIZE_BUDGET", "read more than 100 MB");
     }
 
     @Test

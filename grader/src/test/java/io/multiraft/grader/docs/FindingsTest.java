@@ -28,7 +28,6 @@ class FindingsTest {
             "RaftNodeUnderTest.expect",
             "RaftNodeUnderTest.awaitAppendEntries",
             // they pass on an earlier finding
-            "CrossProcessCheck.explain",
             "IsolatedWorkers.complete",
             "RebalancerInput.withRemark",
             "RepeatedCrashes.outcomeIfSkipped",

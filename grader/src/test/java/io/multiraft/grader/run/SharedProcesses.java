@@ -11,7 +11,6 @@ import java.util.Optional;
 /** Processes for several gradings, in which the simulator is then compiled only once. */
 final class SharedProcesses implements AutoCloseable {
     private final WorkerPool workers;
-    private final CrossProcessCheck crossCheck = new CrossProcessCheck();
 
     SharedProcesses(List<String> jvmOptions) {
         workers = new WorkerPool(1, jvmOptions);
@@ -19,13 +18,11 @@ final class SharedProcesses implements AutoCloseable {
 
     GradeReport grade(ImplementationChoice choice, List<TestCase> tests) {
         GradingRequest request = GradingRequest.of(SampleFiles.HOME, Purpose.PRACTICE, choice, Selection.of(tests));
-        return new PiecewiseGrading(request.runWith(Optional.empty(), 1), GradingProgress.NONE)
-                .grade(tests, new Processes(workers, crossCheck));
+        return new PiecewiseGrading(request.runWith(Optional.empty(), 1), GradingProgress.NONE).grade(tests, workers);
     }
 
     @Override
     public void close() {
         workers.close();
-        crossCheck.close();
     }
 }

@@ -24,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,24 +136,6 @@ class ShownFailuresTest {
                 .asString()
                 .startsWith("The test calls rebalance([0], [")
                 .endsWith("]), which returns [7].");
-    }
-
-    @Test
-    @Tag("release")
-    void codeThatDependsOnIdentityHashCodesFailsWithThePlaceAndTheEvent() {
-        CompiledLayers classes = studentsCode("List.copyOf(byDeadline)", "new java.util.HashSet<>(byDeadline)");
-        TestCase test = RunFixture.test("eachRequestHasTheRightOutcomeInEveryOrderOfCommandsAndLeaders");
-        RunRequest.Runs runs =
-                new RunRequest.Runs(test.method(), classes, RunSeeds.from(1).of(test.method(), 0, 100));
-        try (WorkerPool workers = new WorkerPool(1, WorkerPool.FAST_START_OPTIONS);
-                CrossProcessCheck check = new CrossProcessCheck()) {
-            RunOutcome first = workers.execute(runs);
-            check.repeat(test, runs, /* areFirst= */ false, first);
-            PlannedTest planned = new PlannedTest(test, ImplementationChoice.all("mine"), classes, Optional.empty());
-            assertThat(check.explain(planned, check.verify(test, first), workers)
-                            .message())
-                    .contains("PendingRequests.java:", "The first event that differs");
-        }
     }
 
     /** The reference, with a student's copy of {@code layer} in which each key of {@code mistakes} is replaced. */

@@ -46,9 +46,6 @@ public final class NodeRuntime implements NodePort {
         Node create(Consumer<NodeEffect> report);
     }
 
-    /** Timer names are limited, because traces and diagrams repeat the name each time the timer fires. */
-    private static final int MAX_TIMER_NAME_LENGTH = 1_000;
-
     private final Address self;
     private final Node node;
     private final Storage storage;
@@ -57,7 +54,7 @@ public final class NodeRuntime implements NodePort {
 
     private final Map<String, Handler> handlers = new HashMap<>();
     private final Map<String, BiConsumer<ByteString, Reply<ByteString>>> taskHandlers = new HashMap<>();
-    private final Map<String, Runnable> timers = new HashMap<>();
+    private final TimerTable timers = new TimerTable();
     private final Map<Long, PendingCall<?>> pendingCalls = new LinkedHashMap<>();
 
     private List<NodeEffect> effects = new ArrayList<>();
@@ -89,10 +86,7 @@ public final class NodeRuntime implements NodePort {
                 call.complete(reply.payload());
             }
         } else if (event instanceof NodeEvent.TimerFired timer) {
-            Runnable task = timers.remove(timer.name());
-            if (task != null) {
-                task.run();
-            }
+            timers.fire(timer.name());
         } else if (event instanceof NodeEvent.Task task) {
             deliverTask(task);
         } else if (event instanceof NodeEvent.Start) {
@@ -238,20 +232,17 @@ public final class NodeRuntime implements NodePort {
         @Override
         public void setTimer(String name, Duration delay, Runnable task) {
             if (delay.isNegative()) {
-                throw new IllegalArgumentException("the delay of timer " + name + " is negative: " + delay);
-            }
-            if (name.length() > MAX_TIMER_NAME_LENGTH) {
                 throw new IllegalArgumentException(
-                        "the name of a timer must have at most " + MAX_TIMER_NAME_LENGTH + " characters");
+                        "the delay of timer " + TimerTable.chosenName(name) + " is negative: " + delay);
             }
-            timers.put(name, Objects.requireNonNull(task, "task"));
-            addEffect(new NodeEffect.SetTimer(name, delay.toNanos() / 1_000));
+            addEffect(new NodeEffect.SetTimer(timers.set(name, task), delay.toNanos() / 1_000));
         }
 
         @Override
         public void cancelTimer(String name) {
-            if (timers.remove(name) != null) {
-                addEffect(new NodeEffect.CancelTimer(name));
+            String cancelled = timers.cancel(name);
+            if (cancelled != null) {
+                addEffect(new NodeEffect.CancelTimer(cancelled));
             }
         }
 

@@ -7,6 +7,7 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
@@ -84,7 +85,7 @@ public final class TxnClient implements Node {
 
     @Override
     public void start(NodeContext nodeContext, Services services) {
-        context = nodeContext;
+        context = new LayerContext(nodeContext, "transactions");
         configClient.start(new PartContext(context, "config"), services);
     }
 

@@ -9,6 +9,7 @@ import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Reply;
 import io.multiraft.raft.RaftStatus;
@@ -85,7 +86,7 @@ final class TxnMember implements ShardMember {
     public void start(NodeContext context, ReplicatedService service, ConfigClient configClient) {
         member.start(context, service, configClient);
         if (missingSteps.of(TxnRequest.Type.PREPARE).isEmpty()) {
-            scheduleSweep(context, service, configClient);
+            scheduleSweep(new LayerContext(context, "transactions"), service, configClient);
         }
     }
 

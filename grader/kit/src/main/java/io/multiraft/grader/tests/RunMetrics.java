@@ -29,6 +29,8 @@ public final class RunMetrics {
     private long events;
     private long virtualMicros;
     private long traceHash;
+    private long readBytesOfRun;
+    private long mostReadBytes;
     private Schedule schedule;
     private ShrinkPath shrinkPath;
     private ShrinkPath givenPath;
@@ -53,6 +55,7 @@ public final class RunMetrics {
     void beginRun(String name) {
         test = name;
         runs++;
+        readBytesOfRun = 0;
         lastCall = null;
         schedule = null;
         shrinkPath = null;
@@ -141,6 +144,13 @@ public final class RunMetrics {
         events += simulation.eventCount();
         virtualMicros += simulation.nowMicros();
         traceHash = SimRandom.mix(traceHash, simulation.traceHash());
+        readBytesOfRun += simulation.readBytes();
+        mostReadBytes = Math.max(mostReadBytes, readBytesOfRun);
+    }
+
+    /** The most bytes of stored data and messages that the nodes have got in one run. */
+    public long mostReadBytes() {
+        return mostReadBytes;
     }
 
     /** Number of runs. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.tests;
 
 import com.google.common.base.Splitter;
 import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.sim.OrderSeed;
 import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.lang.reflect.Method;
@@ -41,6 +42,7 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
         for (long seed : session.seeds(graded, testName(extension))) {
             session.metrics().beginRun(testName(extension));
             session.setCurrentSeed(seed);
+            OrderSeed.current().beginRun(seed);
             try {
                 withRulesOf(
                         graded.step(),

@@ -93,9 +93,12 @@ public final class Implementations {
             CompiledPackage classes = packageOf.apply(Layer.providing(type));
             boolean showsFields = !classes.belongsToReference() || (showsReference && !classes.wasPublished());
             Object factory = loaders.loader(classes, showsFields).createFactory(type);
-            return factory instanceof ServiceFactory services
-                    ? ReadsThroughLog.ifNeeded(services, classes, packageOf.apply(Layer.RAFT))
-                    : factory;
+            return switch (factory) {
+                case RaftFactory rafts -> RaftWithOwnTimers.around(rafts);
+                case ServiceFactory services ->
+                    ReadsThroughLog.ifNeeded(services, classes, packageOf.apply(Layer.RAFT));
+                default -> factory;
+            };
         };
     }
 

@@ -54,7 +54,7 @@ final class Javac {
                     options,
                     null,
                     tree.texts().entrySet().stream().map(Javac::inMemory).toList());
-            boolean compiled = IdentityHashUses.compileAndStore(task, target);
+            boolean compiled = task.call();
             if (limit.isExceeded()) {
                 throw new ImplementationException(Text.of("load.classes-too-large", MAX_CLASS_BYTES >> 20));
             }

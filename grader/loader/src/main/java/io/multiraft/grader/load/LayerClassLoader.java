@@ -2,6 +2,7 @@
 package io.multiraft.grader.load;
 
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.order.OrderRewriter;
 import io.multiraft.grader.probe.Probes;
 import io.multiraft.grader.sim.CreatedObjects;
 import io.multiraft.grader.sim.ThrowableSummary;
@@ -20,11 +21,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Loads the classes of one {@link CompiledPackage}. Classes that are in its folder are loaded from that folder; the
  * framework and the libraries come from the parent class loader. The grader and all other implementations are hidden.
- * Code that the {@link BytecodeScanner} forbids is not loaded.
+ * Code that the {@link BytecodeScanner} forbids is not loaded, and all other code passes the {@link OrderRewriter}.
  *
  * <p>The folder contains classes of other packages only if a mutant or variant replaces classes of the framework.
  */
@@ -40,7 +42,7 @@ final class LayerClassLoader extends URLClassLoader {
     /** Whether pages may show the fields of this package's objects. */
     private final boolean showsFields;
 
-    /** Inserts probes into a class file; null if classes are loaded as they are. */
+    /** Inserts probes into a class file; null if classes get none. */
     private final UnaryOperator<byte[]> insertProbes;
 
     /**
@@ -76,12 +78,9 @@ final class LayerClassLoader extends URLClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        if (insertProbes == null) {
-            return super.findClass(name);
-        }
         try {
-            byte[] classFile =
-                    insertProbes.apply(Files.readAllBytes(classes.resolve(name.replace('.', '/') + ".class")));
+            byte[] compiled = Files.readAllBytes(classes.resolve(name.replace('.', '/') + ".class"));
+            byte[] classFile = OrderRewriter.rewrite(insertProbes == null ? compiled : insertProbes.apply(compiled));
             return defineClass(name, classFile, 0, classFile.length);
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
@@ -98,7 +97,7 @@ final class LayerClassLoader extends URLClassLoader {
             if (insertProbes != null && name.equals(Probes.class.getName())) {
                 return Probes.class;
             }
-            if (HIDDEN_CLASSES.matcher(name).matches()) {
+            if (HIDDEN_CLASSES.matcher(name).matches() && !OrderRewriter.provides(name)) {
                 throw new ClassNotFoundException(Text.english("load.class-not-available", name));
             }
             return super.loadClass(name, resolve);
@@ -144,13 +143,22 @@ final class LayerClassLoader extends URLClassLoader {
                         if (method.getReturnType() == void.class) {
                             CreatedObjects.add(instance); // the warm-up is its own factory
                         }
-                        Object created = method.invoke(instance, arguments);
+                        Object created = method.invoke(instance, withFixedLists(arguments));
                         CreatedObjects.add(created);
                         return created;
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }
                 }));
+    }
+
+    /** An isolated grading passes only copies of lists, so the code must not be able to change one here either. */
+    private static Object[] withFixedLists(Object[] arguments) {
+        return arguments == null
+                ? null
+                : Stream.of(arguments)
+                        .map(each -> each instanceof List<?> list ? List.copyOf(list) : each)
+                        .toArray();
     }
 
     /** Creates an instance of {@code type}. Reports exceptions of its constructor and of static initialisers. */

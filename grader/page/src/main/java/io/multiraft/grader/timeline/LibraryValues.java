@@ -10,6 +10,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.multiraft.config.Config;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.order.TableContent;
 import io.multiraft.grader.probe.GivenCollections;
 import io.multiraft.grader.text.Language;
 import io.multiraft.node.Address;
@@ -28,7 +29,6 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Hashtable;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -46,7 +46,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.Vector;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -105,9 +104,6 @@ final class LibraryValues {
             TreeMap.class,
             EnumMap.class,
             IdentityHashMap.class,
-            Hashtable.class,
-            ConcurrentHashMap.class,
-            ConcurrentHashMap.KeySetView.class,
             ConcurrentSkipListMap.class,
             ConcurrentLinkedQueue.class,
             ConcurrentLinkedDeque.class,
@@ -186,7 +182,7 @@ final class LibraryValues {
                 || (field.getDeclaringClass() == Config.class && value instanceof Map)) {
             return Optional.of(value instanceof Map<?, ?> map ? map.entrySet() : (Collection<?>) value);
         }
-        return Optional.empty();
+        return TableContent.of(value);
     }
 
     /** A range of a {@code TreeSet} has the same class as a whole one, and compares its elements while it is read. */

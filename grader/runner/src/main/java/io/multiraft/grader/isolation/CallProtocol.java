@@ -20,11 +20,14 @@ final class CallProtocol {
     /** A method has changed a list that it was given, which no code of a submission may do. */
     static final int MODIFIED = 3;
 
+    /** Only to a repeated server: the {@code OrderSeed} that applies from now on follows. */
+    static final int ORDER = 4;
+
     /**
      * A call. Its kind is {@code CALL} plus the number of the method; the number of the target object and the arguments
      * follow.
      */
-    static final int CALL = 4;
+    static final int CALL = 5;
 
     private CallProtocol() {}
 

@@ -3,6 +3,7 @@ package io.multiraft.grader.isolation;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.OrderSeed;
 import io.multiraft.warmup.WarmUp;
 
 /**
@@ -46,6 +47,11 @@ public final class RepeatedIncarnation extends ReplayingEndpoint {
     @Override
     void onSent(byte[] buffer, int length) {
         digest.add(buffer, 0, length);
+    }
+
+    @Override
+    void onOrderSeed(long seed) {
+        OrderSeed.current().set(seed);
     }
 
     @Override

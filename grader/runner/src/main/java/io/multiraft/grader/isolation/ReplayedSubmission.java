@@ -3,9 +3,11 @@ package io.multiraft.grader.isolation;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.sim.OrderSeed;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -14,11 +16,8 @@ import java.util.function.Supplier;
  * this process.
  */
 public final class ReplayedSubmission extends SubmissionProxy {
-    /**
-     * Limit for the input of all servers in a test: twice what an honest submission gets in the test with the largest
-     * commands.
-     */
-    public static final long MAX_INPUT_BYTES = 250_000_000;
+    /** So much input is kept, to repeat the servers with it. Runs that have more together are replayed one by one. */
+    private static final long MAX_INPUT_BYTES = 250_000_000;
 
     /**
      * Above {@link #MAX_INPUT_BYTES}, the replay continues up to this size without keeping the input. A test that fails
@@ -92,6 +91,9 @@ public final class ReplayedSubmission extends SubmissionProxy {
 
         private final OutputDigest digest = new OutputDigest();
 
+        /** Null before the first message. */
+        private Long sentOrderSeed;
+
         ReplayedIncarnation() {
             super(record, new Object[0]);
         }
@@ -112,11 +114,23 @@ public final class ReplayedSubmission extends SubmissionProxy {
         }
 
         @Override
+        void onOrderSeed(long seed) {
+            throw new InvalidRecordException(Text.of("run.invalid-data"));
+        }
+
+        @Override
         void onSent(byte[] buffer, int length) {
+            long seed = OrderSeed.current().get();
+            if (!isOverInputLimit() && !Objects.equals(sentOrderSeed, seed)) {
+                sentOrderSeed = seed;
+                block.writeNumber(CallProtocol.ORDER);
+                block.writeNumber(seed);
+            }
             inputBytes += length;
             if (inputBytes > MAX_REPLAYED_BYTES) {
                 throw new InvalidRecordException(Text.of("run.read-too-much"));
             } else if (isOverInputLimit()) {
+                input = ByteString.EMPTY; // it cannot be repeated any more
                 return;
             }
             if (block.size() + length > BLOCK_BYTES) {

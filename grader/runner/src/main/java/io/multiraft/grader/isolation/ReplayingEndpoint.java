@@ -36,6 +36,9 @@ abstract class ReplayingEndpoint extends Endpoint {
     /** The other side has sent the message in these bytes. */
     abstract void onReceived(byte[] buffer, int offset, int length);
 
+    /** The other side has sent a message of the kind {@link CallProtocol#ORDER}. */
+    abstract void onOrderSeed(long seed);
+
     private void beginWork() {
         if (isBusy) {
             throw new InvalidRecordException(Text.of("run.message-incomplete"));
@@ -86,6 +89,7 @@ abstract class ReplayingEndpoint extends Endpoint {
                     endCall(start);
                     throw received;
                 }
+                case CallProtocol.ORDER -> onOrderSeed(in.readNumber());
                 default -> executeCall(kind - CallProtocol.CALL, start);
             }
         }

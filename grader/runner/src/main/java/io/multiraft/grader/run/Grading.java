@@ -41,16 +41,16 @@ public final class Grading {
     private final GradingRequest request;
     private final TestPlanner planner;
     private final Scheduler scheduler;
-    private final Processes processes;
+    private final Workers workers;
     private final Map<TestCase, Tally> tallies = new LinkedHashMap<>();
     private final Map<TestCase, ImplementationChoice> changedCode = new HashMap<>();
     private final List<Text> notes = new ArrayList<>();
 
-    private Grading(GradingRequest request, GradingProgress progress, Processes processes) {
+    private Grading(GradingRequest request, GradingProgress progress, Workers workers) {
         this.request = request;
         this.planner = new TestPlanner(request, progress);
         this.scheduler = new Scheduler(request, progress);
-        this.processes = processes;
+        this.workers = workers;
     }
 
     /**
@@ -60,14 +60,14 @@ public final class Grading {
      * @throws CancellationException if the sandbox of the request was stopped
      */
     public static Result execute(GradingRequest request, GradingProgress progress) {
-        try (Processes processes = Processes.start(request)) {
-            return new Grading(request, progress, processes).grade();
+        try (Workers workers = Workers.start(request)) {
+            return new Grading(request, progress, workers).grade();
         }
     }
 
     private Result grade() {
         List<PlannedTest> plan = planner.plan(request.selection().tests());
-        scheduler.run(plan, request.seeds(), processes).forEach(this::record);
+        scheduler.run(plan, request.seeds(), workers).forEach(this::record);
         if (request.purpose().runsChecks()) {
             completeChecks();
         }
@@ -75,10 +75,9 @@ public final class Grading {
         if (request.purpose().fallsBackOnReference()) {
             fallBackOnReference();
         }
-        processes.crossCheck().close(); // it may still repeat runs of a test that has failed since
         notes.addAll(planner.notes());
-        GradeReport report = new Reporter(request, planner.compiler(), processes.workers())
-                .report(tallies.values(), notes, changedCode);
+        GradeReport report =
+                new Reporter(request, planner.compiler(), workers).report(tallies.values(), notes, changedCode);
         return new Result(
                 report,
                 changedCode.entrySet().stream()
@@ -106,13 +105,13 @@ public final class Grading {
 
     private Tally runAlone(TestCase test) {
         return scheduler
-                .run(List.of(planner.plan(test)), request.seeds(), processes)
+                .run(List.of(planner.plan(test)), request.seeds(), workers)
                 .get(0);
     }
 
     private void fallBackOnReference() {
         ReferenceFallback fallback = new ReferenceFallback(
-                planner, request.seeds(), (tests, seeds) -> scheduler.runAgain(tests, seeds, processes));
+                planner, request.seeds(), (tests, seeds) -> scheduler.runAgain(tests, seeds, workers));
         List<ReferenceFallback.Result> results = fallback.applyTo(tallies.values());
         notes.addAll(fallback.notes(results, request.codeOfReader()));
         for (ReferenceFallback.Result result : results) {

@@ -99,10 +99,28 @@ final class IsolatedWorkers implements Workers {
                 process.requireFaultOfCode();
             }
         }
-        if (outcome.hasPassed() && request instanceof RunRequest.Runs) {
-            verifier.add(request, submission.incarnations());
+        if (!outcome.hasPassed() || !(request instanceof RunRequest.Runs runs)) {
+            return outcome;
+        } else if (submission.isOverInputLimit()) {
+            return verifyOneByOne(runs).orElse(outcome);
         }
+        verifier.add(request, submission.incarnations());
         return outcome;
+    }
+
+    /** Repeats runs whose input does not fit into the memory together. Returns the first failure. */
+    private Optional<RunOutcome> verifyOneByOne(RunRequest.Runs runs) {
+        if (runs.seeds().size() == 1) {
+            return Optional.of(readsTooMuch());
+        }
+        return runs.seeds().stream()
+                .map(seed -> execute(new RunRequest.Runs(runs.test(), runs.classes(), List.of(seed))))
+                .filter(outcome -> !outcome.hasPassed())
+                .findFirst();
+    }
+
+    private static RunOutcome readsTooMuch() {
+        return new RunOutcome.FailedOutsideRun(Property.SIZE_BUDGET, ReadLimit.facts());
     }
 
     private static RunOutcome judge(ReplayedSubmission submission, RunRequest request) {
@@ -221,11 +239,8 @@ final class IsolatedWorkers implements Workers {
             }
             if (failure != null) {
                 return new RunOutcome.FailedOutsideRun(Property.CRASH, failure);
-            } else if (submission.isOverInputLimit()
-                    && (judged.hasPassed() || submission.problem().isPresent())) {
-                return new RunOutcome.FailedOutsideRun(
-                        Property.SIZE_BUDGET,
-                        Text.of("run.reads-too-much", ReplayedSubmission.MAX_INPUT_BYTES / 1_000_000));
+            } else if (submission.isOverInputLimit() && submission.problem().isPresent()) {
+                return readsTooMuch();
             } else if (submission.problem().isPresent()) {
                 return new RunOutcome.FailedOutsideRun(
                         Property.DETERMINISM,
@@ -236,7 +251,7 @@ final class IsolatedWorkers implements Workers {
                             judged.totals(),
                             claimed.property() == null ? Property.CRASH : claimed.property(),
                             Objects.requireNonNullElse(claimed.facts(), Text.EMPTY))
-                    : judged;
+                    : OpenOrders.copy(claimed, judged);
         }
     }
 }

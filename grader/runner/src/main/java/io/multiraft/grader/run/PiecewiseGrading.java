@@ -28,16 +28,9 @@ public final class PiecewiseGrading {
      * @throws CancellationException if {@link #cancel} was called
      */
     public GradeReport grade(List<TestCase> tests, Workers workers) {
-        try (CrossProcessCheck crossCheck = new CrossProcessCheck()) {
-            return grade(tests, new Processes(workers, crossCheck));
-        }
-    }
-
-    GradeReport grade(List<TestCase> tests, Processes processes) {
-        List<Tally> tallies = scheduler.run(planner.plan(tests), request.seeds(), processes);
+        List<Tally> tallies = scheduler.run(planner.plan(tests), request.seeds(), workers);
         TaskChecks.classifySteps(tallies, planner.namedTasks(), planner.compiler());
-        return new Reporter(request, planner.compiler(), processes.workers())
-                .report(tallies, planner.notes(), Map.of());
+        return new Reporter(request, planner.compiler(), workers).report(tallies, planner.notes(), Map.of());
     }
 
     /** Ends the grading as soon as possible. Any thread may call this. */

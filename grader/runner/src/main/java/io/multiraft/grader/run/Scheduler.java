@@ -22,6 +22,9 @@ final class Scheduler {
 
     private static final long MAX_RUNS_PER_SLICE = 50;
 
+    /** The first slice of a test with random runs is short, because the others wait for it. */
+    private static final long FIRST_RANDOM_RUNS = 3;
+
     private record Slice(Tally tally, RunSeeds seeds, long firstRun, long endRunExclusive) {
 
         /** Wrong code mostly fails in the first slice of a test, and then the other slices are not needed. */
@@ -48,13 +51,13 @@ final class Scheduler {
      *
      * @throws CancellationException if {@link #cancel} was called, or if the sandbox was stopped
      */
-    List<Tally> run(List<PlannedTest> tests, RunSeeds seeds, Processes processes) {
+    List<Tally> run(List<PlannedTest> tests, RunSeeds seeds, Workers workers) {
         List<Tally> tallies = tests.stream().map(Tally::new).toList();
-        runAll(slicesOf(tallies, seeds), processes);
+        runAll(slicesOf(tallies, seeds), workers);
         if (cancelled) {
             throw new CancellationException();
         }
-        tallies.forEach(tally -> confirm(tally, processes));
+        tallies.forEach(tally -> confirm(tally, workers));
         if (request.isolation().filter(Sandbox::isStopped).isPresent()) {
             throw new CancellationException();
         }
@@ -62,13 +65,13 @@ final class Scheduler {
     }
 
     /** Runs tests a second time. Workers that remember a crash or a verdict of the first time are not used again. */
-    List<Tally> runAgain(List<PlannedTest> tests, RunSeeds seeds, Processes processes) {
+    List<Tally> runAgain(List<PlannedTest> tests, RunSeeds seeds, Workers workers) {
         repeatedCrashes = new RepeatedCrashes();
-        if (processes.workers() instanceof WorkerPool pool && !pool.hasCrashed()) {
-            return run(tests, seeds, processes);
+        if (workers instanceof WorkerPool pool && !pool.hasCrashed()) {
+            return run(tests, seeds, workers);
         }
-        try (Workers fresh = Processes.newWorkers(request)) {
-            return run(tests, seeds, new Processes(fresh, processes.crossCheck()));
+        try (Workers fresh = Workers.of(request)) {
+            return run(tests, seeds, fresh);
         }
     }
 
@@ -87,12 +90,11 @@ final class Scheduler {
                 continue;
             }
             long runs = test.runs();
-            // the first slice of a test with random runs is the one that a second process repeats
-            long firstSliceEnd = test.hasRandomRuns() ? Math.min(runs, CrossProcessCheck.REPEATED_RUNS) : 0;
+            long firstSliceEnd = test.hasRandomRuns() ? Math.min(runs, FIRST_RANDOM_RUNS) : 0;
             if (firstSliceEnd > 0) {
                 slices.add(new Slice(tally, runSeeds, 0, firstSliceEnd));
             }
-            // a test with few runs has long ones, and isolated grading limits the input of a slice
+            // a test with few runs has long ones
             long runsPerSlice = Longs.constrainToRange(runs / 4, MIN_RUNS_PER_SLICE, MAX_RUNS_PER_SLICE);
             for (long from = firstSliceEnd; from < runs; from += runsPerSlice) {
                 slices.add(new Slice(tally, runSeeds, from, Math.min(runs, from + runsPerSlice)));
@@ -102,13 +104,13 @@ final class Scheduler {
         return slices;
     }
 
-    private void runAll(Deque<Slice> slices, Processes processes) {
-        int threads = processes.workers().requestsAtATime(request.jobs());
+    private void runAll(Deque<Slice> slices, Workers workers) {
+        int threads = workers.requestsAtATime(request.jobs());
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             List<Future<?>> running = new ArrayList<>();
             for (int i = 0; i < threads; i++) {
-                running.add(pool.submit(() -> runSlices(slices, processes)));
+                running.add(pool.submit(() -> runSlices(slices, workers)));
             }
             running.forEach(FutureResults::await);
         } finally {
@@ -116,36 +118,22 @@ final class Scheduler {
         }
     }
 
-    /**
-     * Confirms a test that has passed: without isolation by its runs in a second process; with isolation by the workers,
-     * which may notice only now that a server cheats.
-     */
-    private static void confirm(Tally tally, Processes processes) {
-        CrossProcessCheck crossCheck = processes.crossCheck();
+    /** Confirms a test that has passed. Isolated workers may notice only now that a server cheats. */
+    private static void confirm(Tally tally, Workers workers) {
         if (tally.failedSlice().isEmpty()) {
-            RunOutcome checked =
-                    crossCheck.verify(tally.test(), tally.outcomeOf(0).orElseThrow());
-            tally.add(0, processes.workers().confirm(tally.test(), checked));
+            tally.add(0, workers.confirm(tally.test(), tally.outcomeOf(0).orElseThrow()));
         }
-        long slice = tally.failedSlice().orElse(0);
-        tally.add(
-                slice,
-                crossCheck.explain(tally.planned(), tally.outcomeOf(slice).orElseThrow(), processes.workers()));
     }
 
-    private void runSlices(Deque<Slice> slices, Processes processes) {
+    private void runSlices(Deque<Slice> slices, Workers workers) {
         for (Slice slice = nextSlice(slices); slice != null; slice = nextSlice(slices)) {
             PlannedTest planned = slice.tally().planned();
             RunRequest.Runs runs = new RunRequest.Runs(
                     planned.test().method(),
                     planned.classes(),
                     slice.seeds().of(planned.test().method(), slice.firstRun(), slice.endRunExclusive()));
-            RunOutcome outcome = repeatedCrashes
-                    .outcomeIfSkipped(planned.test())
-                    .orElseGet(() -> processes.workers().execute(runs));
-            if (request.isolation().isEmpty()) { // isolated workers repeat each server themselves
-                processes.crossCheck().repeat(planned.test(), runs, slice.firstRun() == 0, outcome);
-            }
+            RunOutcome outcome =
+                    repeatedCrashes.outcomeIfSkipped(planned.test()).orElseGet(() -> workers.execute(runs));
             completeSlice(slice, outcome);
         }
     }

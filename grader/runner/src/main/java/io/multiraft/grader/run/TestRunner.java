@@ -265,7 +265,7 @@ final class TestRunner {
                     .orElseGet(() -> outcome(session, totals, thrown));
         }
         return result.executed
-                ? new RunOutcome.Passed(totals)
+                ? ReadLimit.check(new RunOutcome.Passed(totals), metrics)
                 : new RunOutcome.GraderError(
                         totals, Text.of("run.no-such-test", request.test().name()));
     }
@@ -287,12 +287,12 @@ final class TestRunner {
             return new RunOutcome.NotStarted(totals, task, lastRun(session, thrown));
         } else if (thrown instanceof Violation violation) {
             List<Property> consequences = violation.alsoViolated().stream().toList();
-            return new RunOutcome.FailedInRun(
+            return OpenOrders.addTo(new RunOutcome.FailedInRun(
                     totals,
                     violation.property(),
                     consequences,
                     violation.finding().facts(),
-                    lastRun(session, thrown));
+                    lastRun(session, thrown)));
         } else if (thrown instanceof BudgetExceeded exceeded) {
             return new RunOutcome.FailedInRun(
                     totals, Property.RPC_BUDGET, List.of(), exceeded.facts(), lastRun(session, thrown));

@@ -1,11 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.report.Purpose;
 import java.util.List;
 import java.util.Optional;
 
 /** Processes that run the code under test. */
 public interface Workers extends AutoCloseable {
+    /**
+     * With fewer runs than this, the optimising JIT compiler costs more time than it saves. A hunt does without that
+     * compiler too, however many runs it has.
+     */
+    long SHORT_GRADING_RUNS = 500;
+
+    /** Starts the workers for {@code request}, so that they get ready while the code is compiled. */
+    static Workers start(GradingRequest request) {
+        Workers workers = of(request);
+        request.selection().tests().stream().findFirst().ifPresent(first -> workers.warmUp(first.method()));
+        return workers;
+    }
+
+    /** Workers for {@code request}. */
+    static Workers of(GradingRequest request) {
+        long runs =
+                request.selection().tests().stream().mapToLong(TestCase::runs).sum();
+        boolean isShort = runs < SHORT_GRADING_RUNS || request.purpose() == Purpose.HUNT;
+        return of(request.isolation(), request.jobs(), isShort ? WorkerPool.FAST_START_OPTIONS : List.of());
+    }
 
     /** Workers that use at most {@code jobs} processors, and whose JVMs have these additional {@code options}. */
     static Workers of(Optional<Sandbox> isolation, int jobs, List<String> options) {

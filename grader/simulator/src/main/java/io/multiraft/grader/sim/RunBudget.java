@@ -42,6 +42,10 @@ final class RunBudget {
         }
     }
 
+    long sentBytes() {
+        return sentBytes;
+    }
+
     /** Must be called before each event. */
     void check(long events, long nowMicros, int nodes) {
         long remaining = BASE_EVENTS + EVENTS_PER_SECOND * (nowMicros / 1_000_000 + 1) - events;

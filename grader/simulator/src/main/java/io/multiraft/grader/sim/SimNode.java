@@ -9,6 +9,7 @@ import io.multiraft.node.port.NodeEvent;
 import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.MemoryStorage.Image;
+import io.multiraft.storage.Storage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -110,6 +111,8 @@ public final class SimNode {
 
     private long clockBaseLocal;
     private long seed;
+    private long orderSeed;
+    private long readBytes;
 
     SimNode(Address address, int number, NodeRuntime.NodeFactory nodeFactory) {
         this.address = address;
@@ -176,7 +179,7 @@ public final class SimNode {
      * events that do not change the node, such as a request for its status. The node must be up.
      */
     public List<NodeEffect> query(NodeEvent event, long nowMicros) {
-        return port.deliver(event, localTime(nowMicros));
+        return run(event, nowMicros);
     }
 
     /** The factory that creates the node's program. Observers use it to boot a copy of the node outside the run. */
@@ -196,8 +199,18 @@ public final class SimNode {
 
     List<NodeEffect> deliver(NodeEvent event, long now) {
         return event instanceof NodeEvent.Start
-                ? CreatedObjects.collect(objects::add, () -> port.deliver(event, localTime(now)))
-                : port.deliver(event, localTime(now));
+                ? CreatedObjects.collect(objects::add, () -> run(event, now))
+                : run(event, now);
+    }
+
+    private List<NodeEffect> run(NodeEvent event, long now) {
+        OrderSeed order = OrderSeed.current();
+        long outer = order.set(orderSeed);
+        try {
+            return port.deliver(event, localTime(now));
+        } finally {
+            order.set(outer);
+        }
     }
 
     /** The timer with this name; it is created if it does not exist. */
@@ -216,13 +229,26 @@ public final class SimNode {
         incarnation++;
         storage = new MemoryStorage(durableImage);
         this.seed = seed;
-        port = CreatedObjects.collect(
-                objects::add,
-                () -> new NodeRuntime(
-                        address, nodeFactory, storage, SimRandom.of(seed, 0x4E4F4445, number, incarnation)));
+        orderSeed = OrderSeed.ofServer(seed, number, incarnation);
+        port = createRuntime(SimRandom.of(seed, 0x4E4F4445, number, incarnation));
         clockBaseLocal = 0;
         clockBaseVirtual = now;
         clockPermille = 1000;
+    }
+
+    private NodeRuntime createRuntime(SimRandom random) {
+        Storage counted = new CountingStorage(storage, bytes -> readBytes += bytes);
+        long outer = OrderSeed.current().set(orderSeed);
+        try {
+            return CreatedObjects.collect(objects::add, () -> new NodeRuntime(address, nodeFactory, counted, random));
+        } finally {
+            OrderSeed.current().set(outer);
+        }
+    }
+
+    /** The bytes that all incarnations have read from the storage. */
+    long readBytes() {
+        return readBytes;
     }
 
     /** Random numbers for a copy of this node that is booted outside of the run. */

@@ -408,6 +408,12 @@ public final class Simulation {
         return activityOf(addresses).toString();
     }
 
+    /** The bytes that the nodes have read from their storage so far, and the bytes of all messages. */
+    public long readBytes() {
+        return budget.sentBytes()
+                + nodes.values().stream().mapToLong(SimNode::readBytes).sum();
+    }
+
     /** Number of events so far. */
     public long eventCount() {
         return eventCount;

@@ -10,6 +10,7 @@ import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import java.time.Duration;
@@ -68,7 +69,7 @@ final class FixedConfigClient implements ConfigClient {
 
     @Override
     public void start(NodeContext nodeContext, Services services) {
-        context = nodeContext;
+        context = new LayerContext(nodeContext, "config client");
     }
 
     @Override

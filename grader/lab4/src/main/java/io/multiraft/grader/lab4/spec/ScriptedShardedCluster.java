@@ -22,6 +22,7 @@ import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.node.Address;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.shard.Key2BucketID;
@@ -302,7 +303,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
         @Override
         public void start(NodeContext nodeContext, Services services) {
-            context = nodeContext;
+            context = new LayerContext(nodeContext, "config client");
         }
 
         @Override
