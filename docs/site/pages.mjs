@@ -8,8 +8,8 @@ import { locate } from "./stages.mjs";
 
 export const REFERENCE = "solutions/src/main/java/io/multiraft/solutions/";
 
-/** A Markdown file that consists of code of the reference. It becomes a page only if the site contains the reference. */
-const PLAIN_RAFT = "solutions/RaftNode.md";
+/** The Markdown files that consist of code of the reference. They become pages only if the site contains it. */
+const PLAIN_REFERENCE = ["solutions/RaftNode.md", "solutions/ShardKv.md"];
 
 const FENCED = /(^```[^]*?^```$)/m;
 const LINK = /(!?)\[((?:[^\]`]|`[^`]*`)*)\]\(([^)\s]+)\)/g;
@@ -97,7 +97,7 @@ function writePage(file, chinese, stages) {
     if (!fs.existsSync(path.join(HOME, target))) {
       throw new Error(`${file} links to ${target}, which does not exist`);
     }
-    if (target.endsWith(".md") && !(SOURCE_URL && target === PLAIN_RAFT)) {
+    if (target.endsWith(".md") && !(SOURCE_URL && PLAIN_REFERENCE.includes(target))) {
       linked.push(target);
       return `[${text}](${relative(pageOf(target, chinese))}${anchor ?? ""})`;
     }
@@ -121,6 +121,7 @@ function writePage(file, chinese, stages) {
       .replace(/^<!--.*-->\n/gm, "")
       .replace(/ <a id="([^"]+)"[^>]*><\/a>$/gm, " {#$1}")
       // The site allows no HTML, so the folded parts and the labels of rules take the syntax of VitePress.
+      .replace(/^<details><summary>(.*)<\/summary><a id="([^"]+)"><\/a>$/gm, "::: details $1 {#$2}")
       .replace(/^<details><summary>(.*)<\/summary>$/gm, (_, title) => `::: details ${title.replace(/<\/?code>/g, "`")}`)
       .replace(/^<\/details>$/gm, ":::")
       .replace(/(?<!`)<sub>([^<]+)<\/sub>/g, "`$1`{.rule}")

@@ -130,6 +130,16 @@ for (const folder of ["", "zh/"]) {
     );
   });
 
+  test(`a link to the fine print of a task in /${folder} opens it, and no other folded part`, async () => {
+    await open(`${folder}lab4-shardkv.html#4a-task-3-fine-print`);
+    await page.getByText(/^4A\.19.*(cost|开销)/).waitFor();
+    assert.equal(await page.locator(".vp-doc details[open]").count(), 1);
+    await screenshot(`fine-print-${folder ? "zh" : "en"}`);
+
+    await page.goto(`${root}${folder}lab4-shardkv.html#the-client-fine-print`);
+    await page.getByText(/^4A\.13.*(cost|开销)/).waitFor();
+  });
+
   test(`the navigation in /${folder} leads to the rules, each with its words, tests and mutants`, async () => {
     await open(folder);
     await page.click(`.VPNavBarMenu a[href$="/${folder}rules.html"]`);
@@ -163,8 +173,9 @@ test("the example of a failure shows code only if the site contains the referenc
 
 if (SOURCE_URL) {
   test("the site has no copy of the reference", () => {
+    const plainPages = ["solutions/RaftNode.html", "solutions/ShardKv.html"];
     assert.deepEqual(
-      ["source", "steps", "zh/steps", "solutions/RaftNode.html", "zh/solutions/RaftNode.html"].filter((name) =>
+      ["source", "steps", "zh/steps", ...plainPages, ...plainPages.map((name) => `zh/${name}`)].filter((name) =>
         fs.existsSync(path.join(OUTPUT, name)),
       ),
       [],

@@ -84,6 +84,7 @@ export default {
   markdown: {
     html: false,
     linkify: false,
+    languageAlias: { pseudocode: "text" },
     // the anchors that GitHub makes, to which the pages and the grader link
     anchor: {
       slugify: (/** @type {string} */ heading) =>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The default theme, with a component that draws the Mermaid diagrams.
-import { useData, withBase } from "vitepress";
+// The default theme, with a component that draws the Mermaid diagrams. A link to a folded part opens it.
+import { onContentUpdated, useData, withBase } from "vitepress";
 import DefaultTheme from "vitepress/theme";
 import { h, onMounted, ref, watch } from "vue";
 import "./style.css";
@@ -36,8 +36,22 @@ const Diagram = {
   },
 };
 
+function openLinkedFold() {
+  const target = document.getElementById(location.hash.slice(1));
+  if (target instanceof HTMLDetailsElement) {
+    target.open = true;
+  }
+}
+
 export default {
   extends: DefaultTheme,
+  setup() {
+    onContentUpdated(openLinkedFold);
+    onMounted(() => {
+      openLinkedFold();
+      window.addEventListener("hashchange", openLinkedFold);
+    });
+  },
   /** @param {{ app: { component(name: string, component: object): void } }} context */
   enhanceApp({ app }) {
     app.component("Diagram", Diagram);

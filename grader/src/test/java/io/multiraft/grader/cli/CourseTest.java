@@ -189,11 +189,6 @@ class CourseTest {
                         .computeIfAbsent(
                                 command.subList(1 + targets.size(), command.size()), options -> new LinkedHashSet<>())
                         .add(tests.get(0).name());
-                if (command.equals(tryIt.commands().get(0)) && tryIt.maxPoints().isPresent()) {
-                    assertThat(tests.stream().mapToLong(TestCase::points).sum())
-                            .as("the points of ./lab %s", command)
-                            .isEqualTo(tryIt.maxPoints().getAsLong());
-                }
             }
         }
     }

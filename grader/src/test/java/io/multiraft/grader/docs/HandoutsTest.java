@@ -14,9 +14,12 @@ import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,11 +30,14 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each step of a handout has its picture, its rules, a folded recipe and questions, in both languages. */
+/** Each step of a handout has its picture, its rules, its folded parts and questions, in both languages. */
 class HandoutsTest {
-    private static final Pattern FOLDED = Pattern.compile("(?s)(?<!If you push|如果采用推送)</summary>.*?</details>");
-    private static final Pattern LABEL = Pattern.compile("<sub>([\\w.-]+)(?:, |，)(?!limit|限制)[^,，<]+</sub>");
-    private static final Pattern LIMIT_LABEL = Pattern.compile("<sub>([\\w.-]+)[^<]*(?:limit|限制)</sub>");
+    private static final Pattern FOLDED = Pattern.compile("(?s)<details>.*?</details>");
+    private static final Pattern FINE_PRINT =
+            Pattern.compile("(?s)<details><summary>(?:Fine print|细则)</summary><a id=\"([^\"]+)\"></a>\n.*?</details>");
+    private static final Pattern MISTAKES = Pattern.compile("(?s)<summary>(?:Common mistakes|常见错误)</summary>(.*?)</details>");
+    private static final Pattern LABEL = Pattern.compile("<sub>([\\w.-]+)(?:, |，)(?!limit|detail|table|限制|补充|表)[^,，<]+</sub>");
+    private static final Pattern PART_LABEL = Pattern.compile("<sub>([\\w.-]+)[^<]*(?:limit|detail|table|限制|补充|表)</sub>");
     private static final Pattern NEXT_BLOCK = Pattern.compile("\n(?=- )|\n\n");
     private static final Pattern QUESTION = Pattern.compile("([?？])</summary>\n\n\\S");
     private static final Pattern TASK_OR_CHECK =
@@ -50,14 +56,62 @@ class HandoutsTest {
                         .map(language -> Arguments.of(Named.of(step.name(), step), language)));
     }
 
-    /** Reports and hints link to the step, and name the rule. Only a rule for groups that push may be folded. */
+    /** Reports and hints print this link. */
     @ParameterizedTest
     @MethodSource("steps")
-    void theLinkToAStepLeadsToEachOfItsRulesWithoutUnfolding(LabStep step, Language language) {
-        String visible = FOLDED.matcher(textOf(step, language)).replaceAll("");
-        assertThat(all(LABEL, visible))
-                .as("each rule of %s needs a label in its section, outside folded text", step.name())
-                .isEqualTo(step.rules());
+    void theLinkOfARuleLeadsToTheOpenTextOrTheFinePrintThatHasIt(LabStep step, Language language) {
+        Map<String, String> links = new LinkedHashMap<>();
+        for (Section section : Section.allOf(textOf(step, language))) {
+            all(LABEL, FOLDED.matcher(section.text()).replaceAll("")).forEach(rule -> links.put(rule, section.anchor()));
+            List<MatchResult> folds = FINE_PRINT.matcher(section.text()).results().toList();
+            assertThat(folds).as("the fine print of %s", section.anchor()).hasSizeLessThan(2);
+            folds.forEach(fold -> all(LABEL, fold.group()).forEach(rule -> links.put(rule, fold.group(1))));
+        }
+        assertThat(links.keySet()).containsExactlyElementsOf(step.rules());
+        links.forEach((rule, anchor) -> assertThat(new Rule(rule).section()).isEqualTo(step.page() + "#" + anchor));
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    void limitsAndDetailsStandOnlyInTheFinePrint(LabStep step, Language language) {
+        assertThat(FINE_PRINT.matcher(textOf(step, language)).replaceAll(""))
+                .doesNotContainPattern("(limit|detail|限制|补充)</sub>");
+    }
+
+    /** Each begins with its symptom, in bold. */
+    @ParameterizedTest
+    @MethodSource("steps")
+    void aStepFoldsAtMostFiveCommonMistakes(LabStep step, Language language) {
+        List<String> lists = all(MISTAKES, textOf(step, language));
+        assertThat(lists).hasSize(step.isWarmUp() ? 0 : 1);
+        for (String list : lists) {
+            assertThat(Splitter.on(NEXT_BLOCK).omitEmptyStrings().split(list))
+                    .hasSizeBetween(1, 5)
+                    .allMatch(mistake -> mistake.startsWith("- **"));
+        }
+    }
+
+    /** A course can give a step other points. */
+    @ParameterizedTest
+    @MethodSource("steps")
+    void aStepPromisesNoNumberOfPoints(LabStep step, Language language) {
+        assertThat(textOf(step, language)).doesNotContainPattern("\\d+\\sof\\s\\d+\\spoints|满分 \\d");
+    }
+
+    @Test
+    void theOpenTextOfTheFourLabsStaysShort() {
+        String all = LabStep.ALL.stream()
+                .filter(step -> !step.optional())
+                .map(LabStep::page)
+                .distinct()
+                .map(GraderSources::read)
+                .collect(Collectors.joining());
+        assertThat(countOpenWords(all)).isLessThanOrEqualTo(12_000);
+        assertThat(countOpenWords(GraderSources.read("docs/lab4-shardkv.md"))).isLessThanOrEqualTo(3_800);
+    }
+
+    private static long countOpenWords(String text) {
+        return Pattern.compile("\\S+").matcher(FOLDED.matcher(text).replaceAll("")).results().count();
     }
 
     @ParameterizedTest
@@ -78,9 +132,9 @@ class HandoutsTest {
 
     @ParameterizedTest
     @MethodSource("steps")
-    void aLimitStandsInTheSectionOfItsFirstRule(LabStep step, Language language) {
+    void aLimitDetailOrTableStandsInTheSectionOfItsFirstRule(LabStep step, Language language) {
         for (Section section : Section.allOf(textOf(step, language))) {
-            assertThat(all(LIMIT_LABEL, section.text())).as(section.anchor()).isSubsetOf(all(LABEL, section.text()));
+            assertThat(all(PART_LABEL, section.text())).as(section.anchor()).isSubsetOf(all(LABEL, section.text()));
         }
     }
 

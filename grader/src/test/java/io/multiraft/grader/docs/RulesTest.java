@@ -88,6 +88,23 @@ class RulesTest {
     }
 
     @Test
+    void aRuleIsQuotedWithItsDetailsAndWithoutTheTableOfItsNeighbour() {
+        Rule rule = new Rule("3B.12");
+
+        assertThat(rule.words(ENGLISH)).startsWith("Record a refusal in the client's session. Without the record,");
+        assertThat(rule.words(CHINESE)).startsWith("拒绝也要记入客户端的会话。不记的话，");
+        assertThat(rule.table(ENGLISH)).isEmpty();
+    }
+
+    @Test
+    void aQuotedRulePointsToNothingThatTheReportLacks() {
+        assertThat(RULES)
+                .allSatisfy(rule -> assertThat(rule.words(ENGLISH))
+                        .as(rule.id())
+                        .doesNotContainPattern("\\b(table|diagram|picture|(this|next|previous) task)\\b"));
+    }
+
+    @Test
     void eachRuleIsQuotedWholeInBothLanguages() {
         for (Rule rule : RULES) {
             assertThat(rule.words(ENGLISH)).as(rule.id()).matches("(?!.*(<sub>|\\]\\())[^|*`]+[.)]");

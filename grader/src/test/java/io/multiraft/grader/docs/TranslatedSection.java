@@ -35,7 +35,7 @@ record TranslatedSection(Section english, Section chinese) {
         String prose = CODE_BLOCK
                 .matcher(written)
                 .replaceAll(block -> Matcher.quoteReplacement(
-                        isDiagram(block.group())
+                        isTranslated(block.group())
                                 ? block.group()
                                 : "```" + String.join("", all(COMMENT, block.group())) + "\n"))
                 .replaceAll("[ \n]+", " ")
@@ -69,7 +69,7 @@ record TranslatedSection(Section english, Section chinese) {
                 == all(CODE_BLOCK, chinese.text()).size();
     }
 
-    /** Copies the code blocks of the original, except diagrams and blocks that differ only in their comments. */
+    /** Copies the code blocks of the original, except diagrams, pseudocode, and those that differ only in comments. */
     TranslatedSection withCodeOfOriginal() {
         if (!hasAsManyCodeBlocks()) {
             return this;
@@ -77,7 +77,7 @@ record TranslatedSection(Section english, Section chinese) {
         Iterator<String> originals = all(CODE_BLOCK, english.text()).iterator();
         return withText(CODE_BLOCK.matcher(chinese.text()).replaceAll(block -> {
             String original = originals.next();
-            boolean keep = isDiagram(original) || withoutComments(original).equals(withoutComments(block.group()));
+            boolean keep = isTranslated(original) || withoutComments(original).equals(withoutComments(block.group()));
             return Matcher.quoteReplacement(keep ? block.group() : original);
         }));
     }
@@ -99,8 +99,8 @@ record TranslatedSection(Section english, Section chinese) {
         return new TranslatedSection(english, new Section(chinese.anchor(), text));
     }
 
-    private static boolean isDiagram(String block) {
-        return block.startsWith("```mermaid");
+    private static boolean isTranslated(String block) {
+        return block.startsWith("```mermaid") || block.startsWith("```pseudocode");
     }
 
     private static String withoutComments(String block) {

@@ -2,7 +2,6 @@
 package io.multiraft.grader.docs;
 
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
@@ -15,7 +14,6 @@ public record TryIt(List<List<String>> commands, String outcome) {
     private static final Pattern SECTION =
             Pattern.compile("(?s)\\*\\*Try it\\.\\*\\*(.*?)\\*\\*What you now see\\.\\*\\*(.*?)(\n\n|\\z)");
     private static final Pattern COMMAND = Pattern.compile("\\./lab ((?:[^`\n\\\\]|\\\\\n)+)");
-    private static final Pattern POINTS = Pattern.compile("\\d+\\s+of\\s+(\\d+)\\s+points");
 
     /** All of them in the text of a handout. */
     public static List<TryIt> in(String handout) {
@@ -28,13 +26,5 @@ public record TryIt(List<List<String>> commands, String outcome) {
                                 .toList(),
                         section.group(2)))
                 .toList();
-    }
-
-    /** The points that the first command can give, if the outcome says so. */
-    public OptionalLong maxPoints() {
-        return POINTS.matcher(outcome)
-                .results()
-                .mapToLong(points -> Long.parseLong(points.group(1)))
-                .findFirst();
     }
 }

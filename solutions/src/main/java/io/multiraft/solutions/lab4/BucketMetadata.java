@@ -70,22 +70,24 @@ record BucketMetadata(
     // region 4B
     private BucketMetadata afterGain(OwnerChange move) {
         if (frozenCopyInfo.filter(FrozenCopyInfo::isUpToDate).isPresent()) {
-            return serving(id, move.version()); // no other group has owned the bucket since, so the copy is up to date
+            return serving(id, move.version()); // rule 4B.16: no other group has owned the bucket since
         }
         if (move.from() != Config.UNASSIGNED) {
             return pulling(move.previousOwner(), move.version());
         }
         if (previousOwner.isPresent()) {
-            return pulling(previousOwner.get(), move.version()); // the last owner of an unassigned bucket has its data
+            return pulling(previousOwner.get(), move.version()); // rule 4B.17: the last owner has the data
         }
-        return serving(id, move.version()); // the bucket never had an owner, so it is empty
+        return serving(id, move.version()); // rule 4B.4: the bucket never had an owner, so it is empty
     }
 
+    // Rule 4B.14: the frozen copy stays, because the other group may not have received it yet.
     private BucketMetadata pulling(PreviousOwner from, long sinceVersion) {
         return new BucketMetadata(
                 id, BucketStatus.PULLING, sinceVersion, frozenCopyInfo, Optional.of(from), ByteString.EMPTY);
     }
 
+    // Rules 4B.3 and 4B.15: the data stays, even if the bucket has no new owner.
     private BucketMetadata afterLoss(OwnerChange move) {
         FrozenCopyInfo copy = new FrozenCopyInfo(move.version(), move.to());
         return new BucketMetadata(
@@ -96,8 +98,12 @@ record BucketMetadata(
     /** The metadata after a change in which this group neither gains nor loses the bucket. */
     private BucketMetadata afterMoveBetweenOthers(OwnerChange move) {
         // region 4B (in the skeleton: return this;)
+        // A frozen copy is up to date while it has no next owner, that is, while the bucket is unassigned. The first
+        // group that gains the bucket becomes its next owner, and may accept writes. From then on, this group must not
+        // serve the copy again (rule 4B.16). Later moves change nothing: only that first group needs the copy.
         Optional<FrozenCopyInfo> copy =
                 frozenCopyInfo.map(old -> old.isUpToDate() ? new FrozenCopyInfo(old.version(), move.to()) : old);
+        // Rule 4B.17: a configuration does not say who has the data of an unassigned bucket, so remember it here.
         Optional<PreviousOwner> lastOwner =
                 move.to() == Config.UNASSIGNED ? Optional.of(move.previousOwner()) : Optional.empty();
         return new BucketMetadata(id, status, version, copy, lastOwner, cursor);
@@ -109,6 +115,7 @@ record BucketMetadata(
     /** Whether {@code chunk} is the next one to install, not a duplicate or a chunk of another handover. */
     boolean isNextChunk(Chunk chunk) {
         // region 4B: check that the chunk is the next one of this handover
+        // Rule 4B.10: the version rejects a chunk of an earlier handover, and the cursor rejects a duplicate.
         return is(BucketStatus.PULLING)
                 && previousOwner.orElseThrow().version() == chunk.getVersion()
                 && cursor.equals(chunk.getCursor());
@@ -118,6 +125,7 @@ record BucketMetadata(
     /** The metadata after {@code chunk} has been installed, which must be the {@linkplain #isNextChunk next} one. */
     BucketMetadata afterInstalling(Chunk chunk) {
         // region 4B: record that the chunk has been installed
+        // Rule 4B.12: only the last chunk completes the bucket. The first one has replaced the frozen copy (4B.11).
         return chunk.getDone()
                 ? serving(id, version)
                 : new BucketMetadata(id, status, version, Optional.empty(), previousOwner, chunk.getNextCursor());

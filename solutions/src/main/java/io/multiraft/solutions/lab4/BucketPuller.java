@@ -53,6 +53,7 @@ final class BucketPuller {
         for (long gid : group.bucketsToPull().gids()) {
             // before 4C: for (int id : group.bucketsToPull().get(gid).stream().limit(1).toList()) {
             for (int id : requests.inRoundRobinOrder(group.bucketsToPull().get(gid))) {
+                // Rule 4C.3: each previous owner has a limit of its own, so one that is down delays no other.
                 if (requests.isAtLimit(gid)) { // 4C
                     break;
                 }
@@ -84,6 +85,7 @@ final class BucketPuller {
         });
     }
 
+    // Rule 4B.9: a chunk takes effect only through the log. After a failure, the next poll tries again (4B.13).
     private void handleReply(BucketMetadata bucket, Attempt attempt, PullReply reply) {
         if (reply.getError() == TransferError.OK) {
             service.proposeInternal(

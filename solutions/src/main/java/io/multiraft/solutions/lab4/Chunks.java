@@ -49,6 +49,7 @@ final class Chunks {
                 }
             }
         }
+        // Rule 4B.8: the sessions move with the data.
         ByteString from = cursor.startsWith(SESSIONS) ? keyOf(cursor) : ByteString.EMPTY;
         try (Cursor sessions = state.sessions(handover.bucket(), from)) {
             while (sessions.hasNext()) {
@@ -70,6 +71,7 @@ final class Chunks {
     static void write(Chunk chunk, State state) {
         // region 4B (empty in the skeleton)
         BucketView bucket = new BucketView(state, chunk.getBucket());
+        // Rule 4B.11: old records would bring back keys that another owner has deleted.
         if (chunk.getCursor().isEmpty()) {
             bucket.clear();
         }

@@ -78,6 +78,7 @@ final class DeletionRequester {
         });
     }
 
+    // Rule 4D.8: only OK ends a pending deletion. It goes through the log, so that later leaders stop asking, too.
     private void handleReply(Handover handover, Attempt attempt, DeleteReply reply) {
         if (reply.getError() == TransferError.OK) {
             service.proposeInternal(

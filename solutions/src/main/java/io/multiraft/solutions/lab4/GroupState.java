@@ -108,6 +108,7 @@ final class GroupState {
     /** Whether the group executes commands on a bucket. */
     boolean serves(int id) {
         // region 4C (in the skeleton: return bucket(id).is(BucketStatus.SERVING) && bucketsToPull().isEmpty();)
+        // Rules 4C.1 and 4C.2: the other buckets do not matter.
         return bucket(id).is(BucketStatus.SERVING);
         // endregion
     }
@@ -143,6 +144,7 @@ final class GroupState {
      */
     boolean accepts(Config next) {
         // region 4B (in the skeleton: return curConfig.version() == 0 && next.version() > 0;)
+        // Rules 4B.1 and 4B.2. Frozen copies and pending deletions do not count: their groups may be down (4D.7).
         return next.version() == curConfig.version() + 1 && bucketsToPull().isEmpty();
         // endregion
     }
@@ -208,6 +210,7 @@ final class GroupState {
     /** Adds a pending deletion for a bucket that the group has received completely. */
     void scheduleDeletion(BucketMetadata pulled, State state) {
         // region 4D (empty in the skeleton)
+        // Rules 4D.1 and 4D.2: the entry with the last chunk stores the deletion, so no crash can separate the two.
         PreviousOwner owner = pulled.previousOwner().orElseThrow();
         pendingDeletions.add(new Handover(pulled.id(), owner.version()), owner, state);
         // endregion
@@ -220,6 +223,7 @@ final class GroupState {
     void deleteFrozenCopy(Handover handover, State state) {
         // region 4D: delete the frozen copy of this handover only
         BucketMetadata bucket = bucket(handover.bucket());
+        // Rule 4D.3: since the request arrived, the bucket may have come back, or even have been frozen again.
         if (bucket.hasFrozenCopyForHandover(handover.version())) {
             new BucketView(state, bucket.id()).clear();
             put(bucket.withoutFrozenCopy(), state);

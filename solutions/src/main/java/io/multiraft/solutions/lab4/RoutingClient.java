@@ -113,6 +113,7 @@ final class RoutingClient implements KvClient {
         if (current.isEmpty() && !queue.isEmpty()) {
             PendingCommand next = queue.remove();
             current = Optional.of(next);
+            // Rule 4A.10: the number belongs to the command, so all its attempts have the same one.
             next.sequence = ++lastSequence;
             context.setTimer(DEADLINE_TIMER, options.deadline(), () -> giveUp(next));
             startAttempt(next, false);
@@ -273,6 +274,7 @@ final class RoutingClient implements KvClient {
      */
     private void updateConfig(Config found) {
         // region 4A: cache a newer configuration
+        // Rule 4A.12: only a newer version replaces the cached one.
         if (config.isEmpty() || found.version() > config.get().version()) {
             config = Optional.of(found);
             current.filter(pending -> pending.currentAttempt.isEmpty())

@@ -38,7 +38,7 @@ final class ShardApplication implements Application<GroupCommand> {
     @Override
     public ExecutionResult execute(GroupCommand command, State state) {
         // region 4A: execute a command from the group's log
-        // the log decides for all servers whether a client's command comes before the loss of its bucket
+        // Rule 4A.4: the log decides for all servers whether a client's command comes before the loss of its bucket.
         switch (command.getCommandCase()) {
             case CLIENT -> {
                 return executeInBucket(command.getClient(), state);
@@ -68,6 +68,7 @@ final class ShardApplication implements Application<GroupCommand> {
     @Override
     public long sessionScope(GroupCommand command) {
         // region 4A: return the bucket of the command's key
+        // Rule 4A.7: the new owner of a bucket must recognise the retries of exactly this bucket's commands.
         return group.bucketOf(command.getClient().getKey());
         // endregion
     }
@@ -83,7 +84,7 @@ final class ShardApplication implements Application<GroupCommand> {
         int bucket = group.bucketOf(command.getKey());
         return group.serves(bucket)
                 ? store.execute(command, new BucketView(state, bucket))
-                : ExecutionResult.notRecorded(WRONG_GROUP); // the client will retry this command
+                : ExecutionResult.notRecorded(WRONG_GROUP); // rule 4A.6: the client will retry this command
         // endregion
     }
 

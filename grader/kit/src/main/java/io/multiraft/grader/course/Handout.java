@@ -4,6 +4,7 @@ package io.multiraft.grader.course;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Language;
@@ -16,14 +17,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The rules that a page of the manual states. The build copies the pages into the grader, so a later edit of a student's
  * copy changes no verdict.
  *
  * <p>A rule ends with a label, such as {@code <sub>1A.9, safety</sub>}. It begins with its paragraph or its item of a
- * list, or else after the previous label. A table or a diagram of states that follows belongs to it. Words that end with
- * {@code <sub>1A.9, limit</sub>} are a limit of that rule; such a label can name several rules.
+ * list, or else after the previous label. Three other labels add a {@link Part} to a rule, wherever they stand.
  */
 final class Handout {
     /**
@@ -31,12 +32,35 @@ final class Handout {
      *
      * @param kind the last word of its label
      * @param heading the heading of its section
-     * @param table the rows of its table, the titles first; empty if it has none
+     * @param fold the anchor of the folded part that has the rule; empty in the open text
      */
-    record Statement(String kind, String heading, String words, List<List<String>> table) {}
+    record Statement(String kind, String heading, Optional<String> fold, String words) {}
+
+    /** What a label such as {@code <sub>1A.9, limit</sub>} adds to its rule. Such a label can name several rules. */
+    private enum Part {
+        /** The words before the label continue the rule. */
+        DETAIL("course.detail-label"),
+        /** The words before the label say what the tests accept. */
+        LIMIT("course.limit-label"),
+        /** The next block is a table or a diagram of states. */
+        TABLE("course.table-label");
+
+        private final String key;
+
+        Part(String key) {
+            this.key = key;
+        }
+
+        static Optional<Part> labelled(String word, Language language) {
+            return Stream.of(values())
+                    .filter(part -> Text.of(part.key).in(language).equals(word))
+                    .findFirst();
+        }
+    }
 
     private static final Pattern NEXT_BLOCK = Pattern.compile("\\n *(?=- )|\\n{2,}");
     private static final Pattern LABEL = Pattern.compile("(?<!`)<sub>([^<]+)[,，] ?([^<,，]+)</sub>");
+    private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
     private static final Splitter IDS = Splitter.on(CharMatcher.anyOf(",，")).trimResults();
     private static final Pattern LINK = Pattern.compile("\\[([^\\[\\]]*)]\\([^)]*\\)");
     private static final Pattern CODE_OR_EMPHASIS = Pattern.compile("`([^`]*)`|\\*");
@@ -46,7 +70,9 @@ final class Handout {
 
     private final Language language;
     private final Map<String, Statement> statements = new LinkedHashMap<>();
+    private final ListMultimap<String, String> details = ArrayListMultimap.create();
     private final ListMultimap<String, String> limits = ArrayListMultimap.create();
+    private final ListMultimap<String, List<String>> tables = ArrayListMultimap.create();
 
     /** The page with this path in the repository, or its translation. */
     static Handout of(String page, Language language) {
@@ -58,37 +84,42 @@ final class Handout {
         this.language = language;
         List<String> blocks = Splitter.on(NEXT_BLOCK).trimResults().splitToList(markdown.replace("\r", ""));
         String heading = "";
+        Optional<String> fold = Optional.empty();
         for (int i = 0; i < blocks.size(); i++) {
-            if (blocks.get(i).startsWith("#")) {
-                heading = blocks.get(i);
+            String block = blocks.get(i);
+            if (block.startsWith("#")) {
+                heading = block;
+            } else if (block.startsWith("<details>") || block.equals("</details>")) {
+                fold = ANCHOR.matcher(block).results().findFirst().map(anchor -> anchor.group(1));
             } else {
-                read(blocks.get(i), heading, blocks.subList(i + 1, blocks.size()));
+                read(block, heading, fold, Iterables.get(blocks, i + 1, ""));
             }
         }
     }
 
-    private void read(String block, String heading, List<String> following) {
+    private void read(String block, String heading, Optional<String> fold, String nextBlock) {
         int start = block.startsWith("- ") ? "- ".length() : 0;
         for (Matcher label = LABEL.matcher(block); label.find(); start = label.end()) {
+            String ids = label.group(1);
             String words = plain(block.substring(start, label.start()));
-            if (isLimit(label)) {
-                IDS.split(label.group(1)).forEach(rule -> limits.put(rule, words));
-            } else if (statements.containsKey(label.group(1))) {
-                throw new IllegalStateException("a handout has two rules with the id " + label.group(1));
-            } else {
-                statements.put(label.group(1), new Statement(label.group(2), heading, words, tableIn(following)));
+            Optional<Part> part = Part.labelled(label.group(2), language);
+            if (part.isPresent()) {
+                IDS.split(ids).forEach(rule -> add(rule, part.get(), words, nextBlock));
+            } else if (statements.put(ids, new Statement(label.group(2), heading, fold, words)) != null) {
+                throw new IllegalStateException("a handout has two rules with the id " + ids);
             }
         }
     }
 
-    private boolean isLimit(Matcher label) {
-        return label.group(2).equals(Text.of("course.limit-label").in(language));
+    private void add(String rule, Part part, String words, String nextBlock) {
+        switch (part) {
+            case DETAIL -> details.put(rule, words);
+            case LIMIT -> limits.put(rule, words);
+            case TABLE -> tables.putAll(rule, rowsOf(nextBlock));
+        }
     }
 
-    /** The rows of the first of these {@code blocks} that is no limit; none unless it is a table or a diagram of states. */
-    private List<List<String>> tableIn(List<String> blocks) {
-        String block =
-                blocks.stream().dropWhile(this::hasOnlyLimits).findFirst().orElse("");
+    private List<List<String>> rowsOf(String block) {
         List<List<String>> rows = new ArrayList<>();
         if (block.startsWith("```mermaid\nstateDiagram")) {
             rows.add(List.of(
@@ -108,11 +139,6 @@ final class Handout {
         return rows;
     }
 
-    private boolean hasOnlyLimits(String block) {
-        Matcher first = LABEL.matcher(block);
-        return first.find() && isLimit(first);
-    }
-
     private static String plain(String markdown) {
         String text = LINK.matcher(markdown).replaceAll("$1");
         return CharMatcher.whitespace()
@@ -128,7 +154,16 @@ final class Handout {
         return Optional.ofNullable(statements.get(rule));
     }
 
+    List<String> details(String rule) {
+        return List.copyOf(details.get(rule));
+    }
+
     List<String> limits(String rule) {
         return List.copyOf(limits.get(rule));
+    }
+
+    /** The rows of the rule's table, the titles first; empty if it has none. */
+    List<List<String>> table(String rule) {
+        return List.copyOf(tables.get(rule));
     }
 }

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,24 +52,34 @@ public record Rule(String id) {
         return statement(Language.ENGLISH).heading();
     }
 
-    /** The section to read, as a path in the repository with an anchor. */
+    /** The section to read, or its folded part if the rule stands there, as a path in the repository with an anchor. */
     public String section() {
+        return statement(Language.ENGLISH)
+                .fold()
+                .map(anchor -> page() + "#" + anchor)
+                .orElseGet(this::sectionOfHeading);
+    }
+
+    private String sectionOfHeading() {
         return task().map(LabTask::handout)
                 .orElseGet(() -> heading().startsWith("### ") ? subsection() : sectionOfStep());
     }
 
     private String subsection() {
         String title = heading().substring("### ".length()).toLowerCase(Locale.ROOT);
-        return sectionOfStep().replaceAll("#.*", "#")
-                + title.replaceAll("[^\\w -]", "").replace(' ', '-');
+        return page() + "#" + title.replaceAll("[^\\w -]", "").replace(' ', '-');
     }
 
     private String sectionOfStep() {
         return step().map(LabStep::handout).orElse(Finding.GENERAL_RULES_SECTION);
     }
 
+    private String page() {
+        return sectionOfStep().replaceAll("#.*", "");
+    }
+
     private Handout handout(Language language) {
-        return Handout.of(sectionOfStep().replaceAll("#.*", ""), language);
+        return Handout.of(page(), language);
     }
 
     /** An instructor need not translate a rule. */
@@ -88,14 +99,15 @@ public record Rule(String id) {
                 .orElseThrow(() -> new IllegalStateException("the label of rule " + id + " names no kind: " + word));
     }
 
-    /** The sentences of the rule. */
+    /** The sentences of the rule, followed by its details from the fine print. */
     public String words(Language language) {
-        return statement(language).words();
+        return Stream.concat(Stream.of(statement(language).words()), handout(language).details(id).stream())
+                .collect(Collectors.joining(language == Language.CHINESE ? "" : " "));
     }
 
     /** The rows of the table that belongs to the rule, the titles first; empty if it has none. */
     public List<List<String>> table(Language language) {
-        return statement(language).table();
+        return handout(language).table(id);
     }
 
     /** What the tests accept, one sentence or more for each limit. */
