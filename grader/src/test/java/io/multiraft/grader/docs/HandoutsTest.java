@@ -35,9 +35,12 @@ class HandoutsTest {
     private static final Pattern FOLDED = Pattern.compile("(?s)<details>.*?</details>");
     private static final Pattern FINE_PRINT =
             Pattern.compile("(?s)<details><summary>(?:Fine print|细则)</summary><a id=\"([^\"]+)\"></a>\n.*?</details>");
-    private static final Pattern MISTAKES = Pattern.compile("(?s)<summary>(?:Common mistakes|常见错误)</summary>(.*?)</details>");
-    private static final Pattern LABEL = Pattern.compile("<sub>([\\w.-]+)(?:, |，)(?!limit|detail|table|限制|补充|表)[^,，<]+</sub>");
-    private static final Pattern PART_LABEL = Pattern.compile("<sub>([\\w.-]+)[^<]*(?:limit|detail|table|限制|补充|表)</sub>");
+    private static final Pattern MISTAKES =
+            Pattern.compile("(?s)<summary>(?:Common mistakes|常见错误)</summary>(.*?)</details>");
+    private static final Pattern LABEL =
+            Pattern.compile("<sub>([\\w.-]+)(?:, |，)(?!limit|detail|table|限制|补充|表)[^,，<]+</sub>");
+    private static final Pattern PART_LABEL =
+            Pattern.compile("<sub>([\\w.-]+)[^<]*(?:limit|detail|table|限制|补充|表)</sub>");
     private static final Pattern NEXT_BLOCK = Pattern.compile("\n(?=- )|\n\n");
     private static final Pattern QUESTION = Pattern.compile("([?？])</summary>\n\n\\S");
     private static final Pattern TASK_OR_CHECK =
@@ -62,8 +65,10 @@ class HandoutsTest {
     void theLinkOfARuleLeadsToTheOpenTextOrTheFinePrintThatHasIt(LabStep step, Language language) {
         Map<String, String> links = new LinkedHashMap<>();
         for (Section section : Section.allOf(textOf(step, language))) {
-            all(LABEL, FOLDED.matcher(section.text()).replaceAll("")).forEach(rule -> links.put(rule, section.anchor()));
-            List<MatchResult> folds = FINE_PRINT.matcher(section.text()).results().toList();
+            all(LABEL, FOLDED.matcher(section.text()).replaceAll(""))
+                    .forEach(rule -> links.put(rule, section.anchor()));
+            List<MatchResult> folds =
+                    FINE_PRINT.matcher(section.text()).results().toList();
             assertThat(folds).as("the fine print of %s", section.anchor()).hasSizeLessThan(2);
             folds.forEach(fold -> all(LABEL, fold.group()).forEach(rule -> links.put(rule, fold.group(1))));
         }
@@ -111,7 +116,10 @@ class HandoutsTest {
     }
 
     private static long countOpenWords(String text) {
-        return Pattern.compile("\\S+").matcher(FOLDED.matcher(text).replaceAll("")).results().count();
+        return Pattern.compile("\\S+")
+                .matcher(FOLDED.matcher(text).replaceAll(""))
+                .results()
+                .count();
     }
 
     @ParameterizedTest

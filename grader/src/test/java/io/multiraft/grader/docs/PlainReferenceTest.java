@@ -28,7 +28,8 @@ class PlainReferenceTest {
         String page = GraderSources.read(name);
         String expected = CLASS_SECTION.matcher(page).replaceAll(section -> {
             String file = files.get("src/main/java/io/multiraft/" + lab + "/" + section.group(2) + ".java");
-            return Matcher.quoteReplacement(section.group(1) + STEP_OF_LINE.matcher(file).replaceAll("") + "```");
+            return Matcher.quoteReplacement(
+                    section.group(1) + STEP_OF_LINE.matcher(file).replaceAll("") + "```");
         });
         assertThat(expected).containsPattern(CLASS_SECTION).doesNotContainPattern("// (region|before \\d)");
         GraderSources.assertIsUpToDate(HOME.resolve(name), expected);
