@@ -47,10 +47,14 @@ function renderForSearch(source, environment, markdown) {
 function configureMarkdown(markdown) {
   const rules = markdown.renderer.rules;
   const { fence, code_inline: inlineCode } = rules;
-  rules.fence = (tokens, index, ...rest) =>
-    tokens[index].info === "mermaid"
+  rules.fence = (tokens, index, ...rest) => {
+    if (tokens[index].info === "pseudocode") {
+      tokens[index].info = "text"; // there is nothing to highlight
+    }
+    return tokens[index].info === "mermaid"
       ? `<Diagram source="${encodeURIComponent(tokens[index].content)}" />`
       : fence(tokens, index, ...rest);
+  };
   rules.code_inline = (tokens, index, ...rest) => {
     tokens[index].attrSet("v-pre", ""); // Vue would evaluate {{…}}
     return inlineCode(tokens, index, ...rest);
@@ -84,7 +88,6 @@ export default {
   markdown: {
     html: false,
     linkify: false,
-    languageAlias: { pseudocode: "text" },
     // the anchors that GitHub makes, to which the pages and the grader link
     anchor: {
       slugify: (/** @type {string} */ heading) =>
