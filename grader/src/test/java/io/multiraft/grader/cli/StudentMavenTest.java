@@ -48,7 +48,9 @@ class StudentMavenTest {
         maven.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
         maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
         String output = Programs.run(0, maven);
-        assertThat(output).doesNotContain("WARNING");
+        assertThat(output.lines())
+                .filteredOn(line -> !line.contains("/.meta/prefixes.txt")) // a mirror need not have this index
+                .noneMatch(line -> line.contains("WARNING"));
         return output;
     }
 

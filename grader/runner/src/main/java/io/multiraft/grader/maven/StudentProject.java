@@ -43,7 +43,7 @@ public final class StudentProject {
     public static SortedMap<String, byte[]> withGrader(List<String> modules, Collection<String> jars) {
         StudentProject project = new StudentProject();
         project.addLabs("multi-raft-labs", modules, List.of(SCENARIOS, CLIENT_EXAMPLE), template("root-profiles"));
-        project.addPom(SCENARIOS, template("scenarios").replace("{grader-jar}", GRADER_JAR));
+        project.addScenarios(GRADER_JAR);
         project.addPom(CLIENT_EXAMPLE, template("client").replace("{grader-jar}", GRADER_JAR));
         project.addPom(
                 "grader/ide",
@@ -64,9 +64,9 @@ public final class StudentProject {
     /** Adds the module of the scenarios to a clone of this project. All other repositories have it already. */
     public static void addScenariosTo(Path home) {
         if (Files.exists(home.resolve("grader/pom.xml"))) {
-            FileAccess.write(
-                    home.resolve(SCENARIOS).resolve("pom.xml"),
-                    template("scenarios").replace("{grader-jar}", "grader/target/lab/grader.jar"));
+            StudentProject project = new StudentProject();
+            project.addScenarios("grader/target/lab/grader.jar");
+            FileAccess.writeAll(home, project.files);
         }
     }
 
@@ -86,6 +86,11 @@ public final class StudentProject {
     /** The folders of all labs, in their order. */
     public static List<String> allModules() {
         return Stream.of(Layer.values()).map(Layer::module).distinct().toList();
+    }
+
+    private void addScenarios(String graderJar) {
+        addPom(SCENARIOS, template("scenarios").replace("{grader-jar}", graderJar));
+        add(SCENARIOS + "/src/main/resources/.gitkeep", ""); // Maven warns if a module has nothing but tests
     }
 
     private void addLabs(String name, List<String> labs, List<String> otherModules, String profiles) {
