@@ -173,7 +173,7 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Writes the hashes that GraderVersion reads. Solutions and test tools are no part of the grader. -->
+            <!-- Writes the hashes that GraderVersion reads. They cover all that decides points, and no words for people. -->
             <id>version</id>
             <phase>process-resources</phase>
             <goals>
@@ -181,16 +181,66 @@
             </goals>
             <configuration>
               <target>
+                <property name="hashed" location="${project.build.directory}/hashes" />
+                <property name="rules" location="${project.build.outputDirectory}/io/multiraft/grader/version-rules.txt" />
+                <delete dir="${hashed}" quiet="true" />
                 <defaultexcludes add="**/.*" />
-                <checksum totalproperty="public.hash" todir="${project.build.directory}/hashes" forceoverwrite="true">
+                <patternset id="without-words">
+                  <exclude name="**/*.properties" />
+                  <exclude name="**/*.js" />
+                  <exclude name="**/*.css" />
+                  <exclude name="**/*.html" />
+                  <exclude name="**/course/hints*.toml" />
+                  <exclude name="**/course/book-*.toml" />
+                </patternset>
+                <filterchain id="without-comments">
+                  <tokenfilter>
+                    <filetokenizer />
+                    <replaceregex pattern="(?m)^ *(/\*\*(?s:.*?)\*/|//.*|#.*)| // [^&quot;\n]*$" replace="" flags="g" />
+                    <replaceregex pattern="\s+" replace=" " flags="g" />
+                  </tokenfilter>
+                </filterchain>
+                <!-- The label of each rule, and the head of each message that names rules; see Handout and Catalogue. -->
+                <concat destfile="${rules}" encoding="UTF-8" outputencoding="UTF-8" fixlastline="true">
+                  <fileset dir="../docs" includes="lab*.md warm-up.md programming-model.md" />
+                  <fileset dir="." includes="src/main/**/text/*.properties */src/main/**/text/*.properties" excludes="**/*_zh.properties" />
+                  <filterchain>
+                    <tokenfilter>
+                      <filetokenizer />
+                      <replaceregex pattern="(?&lt;!`)&lt;sub>([^&lt;]+),\s*([^&lt;,]+)&lt;/sub>" replace="&#10;@rule \1 \2&#10;" flags="g" />
+                      <replaceregex pattern="(?m)^([\w.-]+)(?:\([\w,]+\))?(\[[\w.,-]+]) *=" replace="@finding \1 \2&#10;" flags="g" />
+                    </tokenfilter>
+                    <linecontainsregexp>
+                      <regexp pattern="^@(rule (?!.* limit$)|finding )" />
+                    </linecontainsregexp>
+                    <sortfilter />
+                  </filterchain>
+                </concat>
+                <copy file="${rules}" todir="${hashed}/public" />
+                <copy todir="${hashed}/public" encoding="UTF-8" includeemptydirs="false">
                   <fileset dir=".." includes="pom.xml lab?-*/src/main/ grader/src/main/ grader/*/src/main/">
                     <exclude name="lab?-*/src/main/java/io/multiraft/lab?/" />
                     <exclude name="grader/testing/" />
+                    <exclude name="grader/instructor/" />
+                    <exclude name="grader/bench/" />
+                    <exclude name="grader/clusterpage/" />
                     <exclude name="**/grader/tests/hidden/" />
+                    <patternset refid="without-words" />
                   </fileset>
+                  <filterchain refid="without-comments" />
+                </copy>
+                <!-- The reference decides points, too, because it is the lower layer of a given or faulty lab. -->
+                <copy todir="${hashed}/hidden" encoding="UTF-8" includeemptydirs="false">
+                  <fileset dir=".." includes="pom.xml solutions/src/main/ grader/src/main/**/tests/hidden/ grader/*/src/main/**/tests/hidden/">
+                    <patternset refid="without-words" />
+                  </fileset>
+                  <filterchain refid="without-comments" />
+                </copy>
+                <checksum totalproperty="public.hash" todir="${hashed}/sums">
+                  <fileset dir="${hashed}/public" />
                 </checksum>
-                <checksum totalproperty="hidden.hash" todir="${project.build.directory}/hashes" forceoverwrite="true">
-                  <fileset dir=".." includes="pom.xml grader/src/main/**/tests/hidden/ grader/*/src/main/**/tests/hidden/" />
+                <checksum totalproperty="hidden.hash" todir="${hashed}/sums">
+                  <fileset dir="${hashed}/hidden" />
                 </checksum>
                 <defaultexcludes default="true" />
                 <echo file="${project.build.outputDirectory}/io/multiraft/grader/version.txt" message="${public.hash}" />

@@ -7,12 +7,13 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Identifies this grader by a hash of its sources and of the given code. The number of a release is not enough, because
- * instructors change tests. The build writes the hashes (see {@code grader/pom.xml}), so they depend neither on the
- * compiler nor on the packaging.
+ * Identifies this grader by a hash of all that decides points: its code, the given code, the ids and kinds of the rules, and
+ * which finding breaks which rule. Comments, messages, translations and the prose of the handouts are left out. The number of a
+ * release is not enough, because instructors change tests. The build writes the hashes (see {@code grader/pom.xml}), so they
+ * depend neither on the compiler nor on the packaging.
  *
  * @param forStudents the hash of what students get; it is the same in their repository and in the instructor's
- * @param withHiddenTests a value that also covers the hidden tests
+ * @param withHiddenTests a value that also covers the hidden tests and the reference
  */
 public record GraderVersion(String forStudents, String withHiddenTests) {
     private static final GraderVersion CURRENT = of(GraderVersion.class.getClassLoader());
