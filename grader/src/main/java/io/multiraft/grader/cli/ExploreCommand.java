@@ -48,8 +48,12 @@ final class ExploreCommand extends SteppingCommand {
     @Mixin
     private AllLayerOptions layers;
 
+    @Mixin
+    private TrustOption trust;
+
     @Override
     public Integer call() throws InterruptedException {
+        trust.requireTrusted(layers.choice());
         Optional<SystemKind> system = SystemKind.find(start);
         if (system.isPresent()) {
             return serve(OpenRun.unnamed(WORKING_FOLDER, newRun(system.get()), Optional.empty()));

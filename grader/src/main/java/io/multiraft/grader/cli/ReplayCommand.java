@@ -56,6 +56,9 @@ final class ReplayCommand extends Subcommand {
     @Mixin
     private AllLayerOptions layers;
 
+    @Mixin
+    private TrustOption trust;
+
     @SuppressWarnings("UnusedVariable") // text is the only format; the option exists for scripts
     @Option(names = "--text")
     private boolean text;
@@ -71,6 +74,7 @@ final class ReplayCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
+        trust.requireTrusted(layers.choice());
         if (event != null && (event < 0 || event == CodeRequest.MARKED_EVENTS)) {
             throw new IllegalArgumentException(Text.format("code.invalid-event", event));
         }
