@@ -124,6 +124,7 @@ class SemesterTest {
         FileAccess.write(folder.resolve("results/class.toml"), """
                 [late]
                 percent-per-day = 10
+                canvas-deducts = false
                 [days-late.lab1]
                 u1002 = 1.5
                 u1004 = 0

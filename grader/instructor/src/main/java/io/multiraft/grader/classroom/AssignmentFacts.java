@@ -19,6 +19,8 @@ import java.util.TreeSet;
  *     format without this key, whose grades have been returned despite such doubts
  * @param choosesBest whether the best attempt counts, unless the rules say otherwise. It is false in the formats without this
  *     key, whose grades are those of the last attempt
+ * @param separatesLateWork whether a deadline also matters without a late penalty, and keeps grades open until it has passed. It
+ *     is false in the formats without this key, until the assignment is graded again
  * @param imports null until a download is imported with its time
  */
 public record AssignmentFacts(
@@ -31,6 +33,7 @@ public record AssignmentFacts(
         Set<String> hiddenTests,
         boolean checksUploads,
         boolean choosesBest,
+        boolean separatesLateWork,
         Imports imports) {
     /** A file without an owner. Its {@code fingerprint} is empty if it is not known. */
     public record UnownedFile(String download, String name, String fingerprint) {}
@@ -51,6 +54,7 @@ public record AssignmentFacts(
                 Set.of(),
                 /* checksUploads= */ true,
                 /* choosesBest= */ true,
+                /* separatesLateWork= */ true,
                 /* imports= */ null);
     }
 
@@ -73,6 +77,16 @@ public record AssignmentFacts(
 
     private AssignmentFacts with(Roster other, boolean isOwn, List<Attempt> all) {
         return new AssignmentFacts(
-                options, other, isOwn, all, assignments, strays, hiddenTests, checksUploads, choosesBest, imports);
+                options,
+                other,
+                isOwn,
+                all,
+                assignments,
+                strays,
+                hiddenTests,
+                checksUploads,
+                choosesBest,
+                separatesLateWork,
+                imports);
     }
 }

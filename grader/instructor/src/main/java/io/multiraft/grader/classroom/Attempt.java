@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.base.Ascii;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rejection, List<Revision> revisions) {
+    private static final int NAME_LENGTH = 8;
+
     /** The hash of the code that was handed in; null if none was found. */
     public String code() {
         return revisions.isEmpty() ? null : revisions.get(0).code();
@@ -73,9 +76,27 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
     }
 
     /** An attempt of the same owners, of which only the time is known. {@code commit} is null outside of Git. */
-    Attempt unreadAt(String time, Commit commit) {
+    Attempt unreadAt(String file, String time, Commit commit) {
         return new Attempt(
-                origin.at(commit, ""), UploadDetails.of(arrival.file(), time, false, null, List.of()), null, List.of());
+                origin.at(commit, ""), UploadDetails.of(file, time, false, null, List.of()), null, List.of());
+    }
+
+    /** Whether it is a commit without any work on the assignment, such as the code that was handed out. That is no attempt. */
+    public boolean lacksWork() {
+        return origin.commit() != null && code() == null && !isUnread() && !isUnreadable();
+    }
+
+    /** What the rules can call it: Canvas's number, the commit, the hash of the code, or the file. The first is the best. */
+    public List<String> names() {
+        String hash = code() == null ? null : Ascii.truncate(code(), NAME_LENGTH, "");
+        return Stream.of(label().sequence(), commitName(), hash, file())
+                .filter(Objects::nonNull)
+                .map(Object::toString)
+                .toList();
+    }
+
+    private String commitName() {
+        return origin.commit() == null ? null : origin.commit().shortId();
     }
 
     /** Whether nobody knows yet what it contains. */
@@ -97,7 +118,8 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
     public boolean isSameAs(Attempt other) {
         if (!Objects.equals(code(), other.code())
                 || !AssignedFile.isSamePath(file(), other.file())
-                || AttemptOrder.differ(time(), other.time())) {
+                || AttemptOrder.differ(time(), other.time())
+                || AttemptOrder.differ(commitName(), other.commitName())) {
             return false;
         } else if (sharesOwnerWith(other)) {
             return true;

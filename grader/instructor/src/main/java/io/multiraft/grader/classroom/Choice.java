@@ -7,6 +7,7 @@ import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,8 +31,11 @@ public record Choice(
         List<Attempt> candidates,
         List<Attempt> tooLate,
         List<Attempt> outscored) {
-    /** A choice for each attempt of {@code submission} that has code or may have some, the oldest first. There is at least one. */
-    public static List<Choice> allOf(GradedAssignment lab, String submission) {
+    /**
+     * A choice for each attempt of {@code submission} that has code or may have some, the oldest first. There is at least one. Of
+     * the commits that have not been read, it has only those among {@code commits}.
+     */
+    public static List<Choice> allOf(GradedAssignment lab, String submission, Collection<Attempt> commits) {
         List<Attempt> all = lab.attemptsOf(submission);
         List<Attempt> withCode = all.stream()
                 .filter(attempt -> attempt.code() != null
@@ -42,7 +46,11 @@ public record Choice(
         List<Attempt> candidates = withCode.isEmpty()
                 ? List.of(Iterables.getLast(Iterables.filter(all, Attempt::isUnreadable), all.getLast()))
                 : withCode;
-        return AttemptOrder.merged(candidates, lab.unreadAttemptsOf(submission)).stream()
+        List<Attempt> unread = Stream.concat(
+                        commits.stream().filter(commit -> !all.contains(commit)),
+                        lab.newerInWorksheet(submission).stream())
+                .toList();
+        return AttemptOrder.merged(candidates, unread).stream()
                 .map(attempt -> new Choice(lab, submission, attempt, candidates, List.of(), List.of()))
                 .toList();
     }
@@ -100,7 +108,7 @@ public record Choice(
 
     /** Whether there were earlier attempts to choose from. */
     public boolean isRepeated() {
-        return !rivals().isEmpty();
+        return upload.origin().commit() == null && !rivals().isEmpty();
     }
 
     /** Whether only the names of the files have put this attempt after one with other code. */
@@ -159,12 +167,19 @@ public record Choice(
         if (isRepeated()) {
             remarks.add(preference());
         }
-        outscored.forEach(attempt -> remarks.add(Text.of("feedback.attempt-not-better", attempt.file())));
-        tooLate.forEach(attempt -> remarks.add(Text.of("feedback.attempt-too-late", attempt.file())));
+        outscored.forEach(attempt -> remarks.add(Text.of("feedback.attempt-not-better", nameOf(attempt))));
+        tooLate.forEach(attempt -> remarks.add(Text.of("feedback.attempt-too-late", nameOf(attempt))));
         if (upload.code() != null) {
             attempts().forEach(attempt -> remarkIfWithoutCode(attempt).ifPresent(remarks::add));
         }
         return remarks;
+    }
+
+    /** Moodle gives all uploads of a student the same name. */
+    private Text nameOf(Attempt other) {
+        return other.file().equals(upload.file())
+                ? Text.of("feedback.other-upload", other.file())
+                : Text.verbatim(other.file());
     }
 
     /** A platform may give each member of a team a copy. An attempt of the {@link OldLayout} has its own remarks. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
@@ -12,6 +13,8 @@ import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.download.Repositories;
+import io.multiraft.grader.classroom.download.Repository;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.MoodleStatus;
 import io.multiraft.grader.classroom.roster.Roster;
@@ -19,10 +22,11 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.submission.Scope;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +43,7 @@ public final class GradedAssignment {
     private final String name;
     private final AssignmentFacts facts;
     private final CodeAndResults store;
+    private final List<Repository> repositories;
     private final Set<String> removed;
     private final Supplier<Map<String, MoodleStatus>> statusesInMoodle;
     private final Map<String, String> teamsByKey;
@@ -46,7 +51,13 @@ public final class GradedAssignment {
     private final SortedMap<String, List<Attempt>> attempts = new TreeMap<>();
 
     /** {@code isRemoved} is true for the submissions that the instructor has removed from the class. */
-    GradedAssignment(String name, AssignmentFacts facts, CodeAndResults store, Predicate<String> isRemoved) {
+    GradedAssignment(
+            String name,
+            AssignmentFacts facts,
+            CodeAndResults store,
+            List<Repository> repositories,
+            Predicate<String> isRemoved) {
+        this.repositories = repositories;
         this.name = name;
         this.facts = facts;
         this.store = store;
@@ -113,12 +124,68 @@ public final class GradedAssignment {
 
     /** The same, with the submissions {@code restored} back in the class. */
     GradedAssignment with(AssignmentFacts other, Set<String> restored) {
-        return new GradedAssignment(name, other, store, Sets.difference(removed, restored)::contains);
+        return new GradedAssignment(name, other, store, repositories, Sets.difference(removed, restored)::contains);
     }
 
     /** This lab with the code and the results of another folder. */
     GradedAssignment in(CodeAndResults otherStore) {
-        return new GradedAssignment(name, facts, otherStore, removed::contains);
+        return new GradedAssignment(name, facts, otherStore, repositories, removed::contains);
+    }
+
+    /** This lab with today's histories of its repositories. */
+    GradedAssignment seeing(Repositories all) {
+        List<Repository> own = all.of(name);
+        return own.equals(repositories) ? this : new GradedAssignment(name, facts, store, own, removed::contains);
+    }
+
+    /** This lab, in which the attempts that come from {@code repository} belong to {@code owners}, unless they are left out. */
+    GradedAssignment withOwner(Repository repository, List<String> owners) {
+        List<Attempt> all = new ArrayList<>(facts.attempts());
+        all.replaceAll(attempt -> {
+            Origin origin = attempt.origin();
+            boolean isGivenAway = repository.isCalled(attempt.file())
+                    && repositories.stream().anyMatch(repository::isSameAs)
+                    && !origin.owners().isEmpty()
+                    && !origin.owners().equals(owners);
+            return isGivenAway ? attempt.with(origin.ownedBy(Ownership.INSTRUCTOR, owners)) : attempt;
+        });
+        return with(facts.with(all));
+    }
+
+    /** The Git repositories with which this lab is handed in. */
+    public List<Repository> repositories() {
+        return repositories;
+    }
+
+    /** Those of {@code submission} and its team. */
+    public List<Repository> repositoriesOf(String submission) {
+        Set<String> files = attemptsOf(submission).stream().map(Attempt::file).collect(Collectors.toSet());
+        return repositories.stream()
+                .filter(repository -> files.stream().anyMatch(repository::isCalled))
+                .toList();
+    }
+
+    /** Whether {@code attempt} comes from one of the {@link #repositories}, so that no platform has accepted it. */
+    public boolean isFromRepository(Attempt attempt) {
+        return repositories.stream().anyMatch(repository -> repository.isCalled(attempt.file()));
+    }
+
+    /** The attempt of {@code submission} that is this {@code commit} of one of its repositories. It may be unread. */
+    public Attempt attemptAt(String submission, Repository repository, Commit commit) {
+        List<Attempt> newestFirst = attemptsOf(submission).reversed();
+        return Iterables.tryFind(
+                        newestFirst, attempt -> commit.equals(attempt.origin().commit()))
+                .or(() -> Iterables.find(newestFirst, attempt -> repository.isCalled(attempt.file()))
+                        .unreadAt(repository.name(), commit.time(), commit));
+    }
+
+    /** Until when the imports have shown all that {@code submission} has handed in; empty if this is not stored. */
+    public Optional<Instant> knownUntil(String submission) {
+        return repositoriesOf(submission).stream()
+                .map(Repository::lastMillis)
+                .max(Comparator.naturalOrder())
+                .or(() -> Optional.ofNullable(facts.imports()).map(Imports::lastMillis))
+                .map(Instant::ofEpochMilli);
     }
 
     /** The names of all who have an attempt, sorted. */
@@ -131,28 +198,16 @@ public final class GradedAssignment {
         return attempts.getOrDefault(submission, List.of());
     }
 
-    /** The attempts of {@code submission} whose code no import has stored: commits, and a newer upload in Moodle's worksheet. */
-    List<Attempt> unreadAttemptsOf(String submission) {
+    /** An upload of {@code submission} that Moodle's worksheet has, and that is newer than all stored ones. */
+    Optional<Attempt> newerInWorksheet(String submission) {
         List<Attempt> stored = attemptsOf(submission);
-        List<Attempt> unread = new ArrayList<>();
-        if (facts.imports() == null) {
-            return unread;
-        }
-        Set<Commit> known = stored.stream()
-                .map(attempt -> attempt.origin().commit())
-                .collect(Collectors.toCollection(HashSet::new));
-        for (Attempt attempt : stored.reversed()) {
-            facts.imports().commits().getOrDefault(attempt.file(), List.of()).stream()
-                    .filter(known::add)
-                    .forEach(commit -> unread.add(attempt.unreadAt(commit.time(), commit)));
-        }
-        statusInMoodle(submission)
+        return statusInMoodle(submission)
                 .time()
-                .filter(time -> !time.equals(facts.imports().confirmedTimes().get(submission)))
+                .filter(time -> facts.imports() != null
+                        && !time.equals(facts.imports().confirmedTimes().get(submission)))
                 .filter(time ->
                         stored.stream().map(Attempt::time).allMatch(own -> own != null && own.compareTo(time) < 0))
-                .ifPresent(time -> unread.add(stored.getLast().unreadAt(time, /* commit= */ null)));
-        return unread;
+                .map(time -> stored.getLast().unreadAt(stored.getLast().file(), time, /* commit= */ null));
     }
 
     /** The newest file of each submission, by its name. */

@@ -90,8 +90,9 @@ final class OldLayout {
                 state.hiddenTests(),
                 /* checksUploads= */ false,
                 /* choosesBest= */ false,
+                /* separatesLateWork= */ false,
                 /* imports= */ null);
-        return new GradedAssignment(lab, facts, store, name -> false);
+        return new GradedAssignment(lab, facts, store, List.of(), name -> false);
     }
 
     /** Fills the {@link CodeAndResults}, and returns the facts to store. No existing file changes, so it can be repeated. */

@@ -15,6 +15,7 @@ import io.multiraft.grader.classroom.download.HandIn;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.download.Repository;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.submission.Commit;
@@ -25,6 +26,8 @@ import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -76,12 +79,12 @@ public final class Registration {
     }
 
     /**
-     * The lab with the download. Nothing is stored.
+     * The {@code semester} with the download. Nothing is stored.
      *
      * @param downloadMillis the time of the download
      * @param concernsEverybody whether today's settings and grader also replace the stored results
      */
-    public GradedAssignment result(long downloadMillis, boolean concernsEverybody) {
+    public Semester result(Semester semester, long downloadMillis, boolean concernsEverybody) {
         contents.groups().forEach(this::add);
         Map<String, String> owned = contents.ownedFiles();
         List<Attempt> absent =
@@ -107,20 +110,37 @@ public final class Registration {
                 Sets.union(old.hiddenTests(), grader.hiddenTests()),
                 old.checksUploads(),
                 old.choosesBest(),
+                /* separatesLateWork= */ true,
                 hasDownload ? imports(old.imports(), downloadMillis) : old.imports());
-        return lab.with(facts, contents.names());
+        return semester.with(lab.with(facts, contents.names()))
+                .with(repositories(downloadMillis), Lists.transform(contents.decided(), AssignedFile::file));
+    }
+
+    private Map<Repository, Origin> repositories(long downloadMillis) {
+        Map<Repository, Origin> seen = new LinkedHashMap<>();
+        Set<String> names = new HashSet<>();
+        for (HandIn handIn : contents.handIns().filter(this::isDatedByGit).toList()) {
+            String name = handIn.arrival().file();
+            Origin origin = handIn.origin();
+            if (names.add(name)) {
+                seen.put(
+                        Repository.of(
+                                name,
+                                contents.download(),
+                                handIn.history(),
+                                lab.name(),
+                                origin.namedOwner(),
+                                downloadMillis),
+                        origin);
+            }
+        }
+        return seen;
     }
 
     private Imports imports(Imports old, long downloadMillis) {
         // what the instructor imports now counts, even if its archive is older
         long newest = Math.max(downloadMillis, old == null ? 0 : old.lastMillis());
         Imports imports = new Imports(newest, new TreeMap<>(), new TreeMap<>());
-        for (HandIn handIn : contents.handIns().filter(this::isDatedByGit).toList()) {
-            imports.commits().put(handIn.arrival().file(), handIn.history().commits());
-        }
-        contents.strays().stream()
-                .filter(DownloadContents.UnownedFile::isLeftOut)
-                .forEach(stray -> imports.commits().put(stray.name(), List.of()));
         List<String> assigned = Lists.transform(contents.decided(), AssignedFile::file);
         for (DownloadContents.Group group : contents.groups()) {
             if (hasWorksheet && !Collections.disjoint(assigned, group.uploads())) {
@@ -266,7 +286,8 @@ public final class Registration {
             return attempt;
         }
         List<DownloadContents.UnownedFile> strays = contents.strays().stream()
-                .filter(stray -> stray.fingerprint().equals(origin.files().get(stray.name())))
+                .filter(stray -> stray.fingerprint().equals(origin.files().get(stray.name()))
+                        || (stray.isLeftOut() && stray.name().equals(attempt.file()) && lab.isFromRepository(attempt)))
                 .toList();
         boolean wasRemoved = students.isEmpty() && !lab.submissions().containsAll(origin.owners());
         if (wasRemoved || strays.stream().anyMatch(DownloadContents.UnownedFile::isLeftOut)) {

@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.collect.Maps;
+import io.multiraft.grader.classroom.download.Repositories;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -33,6 +35,7 @@ import java.util.stream.Stream;
  * class.toml         the instructor's rules, if there are any
  * assignments.json   the names in the course file, if there is one; each gets a folder like lab1
  * inputs.json        the rosters, downloads and secrets that commands have read, and that none may overwrite
+ * repositories.json  the {@link Repositories}, if students hand in with Git
  * lab1/facts.json     the {@link AssignmentFacts}
  * lab1/class.json    the names of all submissions; an instructor removes one by deleting it there
  * lab1/code, graded, scorings, releases
@@ -54,6 +57,7 @@ public record ResultFolder(Path root) {
 
     private static final String ORDER = "assignments.json";
     private static final String INPUTS = "inputs.json";
+    private static final String REPOSITORIES = "repositories.json";
     private static final String REPLACED_ROSTERS = "replaced-rosters";
 
     /** The submissions for a lab, and the name of the folder or archive of each. */
@@ -96,7 +100,10 @@ public record ResultFolder(Path root) {
 
     /** Reads the facts, also from the {@link OldLayout}, without changing the folder. */
     public Semester read() {
-        return new Semester(roster(), new TreeMap<>(Maps.toMap(labs(), this::read)), namesIn(ORDER));
+        SortedMap<String, GradedAssignment> labs = new TreeMap<>(Maps.toMap(labs(), this::read));
+        Repositories repositories = JsonFiles.read(root.resolve(REPOSITORIES), Repositories.class)
+                .orElseGet(() -> Imports.repositoriesOf(labs.values()));
+        return new Semester(roster(), labs, namesIn(ORDER), repositories);
     }
 
     /**
@@ -117,7 +124,7 @@ public record ResultFolder(Path root) {
         Set<String> listed = Set.copyOf(classList(lab).submissions());
         return JsonFiles.read(factsFile(lab), AssignmentFacts.class)
                 .map(facts -> new GradedAssignment(
-                        lab, facts, new CodeAndResults(root.resolve(lab)), name -> !listed.contains(name)))
+                        lab, facts, new CodeAndResults(root.resolve(lab)), List.of(), name -> !listed.contains(name)))
                 .orElseGet(() -> new OldLayout(this, lab).read());
     }
 
@@ -129,7 +136,7 @@ public record ResultFolder(Path root) {
         LabOptions options =
                 semester.lastOptions().orElse(LabOptions.defaults(schedules)).inheritedWith(schedules);
         return new GradedAssignment(
-                lab, AssignmentFacts.of(options), new CodeAndResults(root.resolve(lab)), name -> false);
+                lab, AssignmentFacts.of(options), new CodeAndResults(root.resolve(lab)), List.of(), name -> false);
     }
 
     /** Runs {@code update} while no other process changes the folder. The {@link OldLayout} is migrated. */
@@ -188,7 +195,8 @@ public record ResultFolder(Path root) {
 
     /** The files and folders from which grades are computed. Some may not exist. */
     public List<Path> ownFiles() {
-        return Stream.concat(Stream.of(RULES, ORDER, INPUTS, "roster.json", REPLACED_ROSTERS), labs().stream())
+        return Stream.concat(
+                        Stream.of(RULES, ORDER, INPUTS, REPOSITORIES, "roster.json", REPLACED_ROSTERS), labs().stream())
                 .map(root::resolve)
                 .toList();
     }
@@ -266,6 +274,18 @@ public record ResultFolder(Path root) {
         if (!semester.order().isEmpty()) {
             JsonFiles.write(root.resolve(ORDER), semester.order());
         }
+    }
+
+    /** Stores the repositories. Call this before {@link #write}, whose facts no longer have the histories of release 3.0.0. */
+    public void writeRepositories(Semester semester) {
+        if (semester.repositories().all().isEmpty()) {
+            return;
+        }
+        Path ignored = root.resolve(".gitignore");
+        if (!FileAccess.read(ignored).contains(REPOSITORIES)) {
+            JsonFiles.writeText(ignored, FileAccess.read(ignored).stripTrailing() + "\n/" + REPOSITORIES + "\n");
+        }
+        JsonFiles.write(root.resolve(REPOSITORIES), semester.repositories());
     }
 
     /** The assignments that rules may name besides the labs: those of {@code course}, and all that this folder knows. */

@@ -8,6 +8,8 @@ import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.download.Repositories;
+import io.multiraft.grader.classroom.download.Repository;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.files.FileAccess;
@@ -15,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +50,8 @@ public final class ResultMerge {
         Optional<Roster> roster = ours.roster()
                 .map(own -> later.map(other -> other.including(own)).orElse(own))
                 .or(theirs::roster);
-        Semester all = new Semester(roster, ours.labs(), ours.order());
+        Semester all =
+                new Semester(roster, ours.labs(), ours.order(), united(ours.repositories(), theirs.repositories()));
         for (GradedAssignment lab : theirs.labs().values()) {
             GradedAssignment own =
                     target.labOrNew(ours, lab.name(), lab.options().schedules());
@@ -66,6 +70,13 @@ public final class ResultMerge {
         return all;
     }
 
+    /** Where the folders differ about a repository, the one with the newer download counts. */
+    private static Repositories united(Repositories ours, Repositories theirs) {
+        return Repositories.NONE.with(Stream.concat(theirs.all().stream(), ours.all().stream())
+                .sorted(Comparator.comparingLong(Repository::lastMillis))
+                .toList());
+    }
+
     /** Adds the facts of the {@code sources} to those {@code stored}, and copies their rules, hunts and records. */
     public void add(Semester stored, Map<ResultFolder, Semester> sources) {
         Semester united = stored;
@@ -73,6 +84,7 @@ public final class ResultMerge {
             united = united(united, source.getKey(), source.getValue());
         }
         target.writeOrder(united);
+        target.writeRepositories(united);
         united.roster().ifPresent(target::writeRoster);
         sources.keySet().forEach(this::addRules);
         for (Semester theirs : sources.values()) {
@@ -157,6 +169,7 @@ public final class ResultMerge {
                 Sets.union(ours.hiddenTests(), theirs.hiddenTests()),
                 ours.checksUploads(),
                 ours.choosesBest(),
+                ours.separatesLateWork(),
                 Imports.united(theirs.imports(), ours.imports()));
     }
 

@@ -2,6 +2,10 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.multiraft.grader.classroom.download.Origin;
+import io.multiraft.grader.classroom.download.Repositories;
+import io.multiraft.grader.classroom.download.Repository;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.course.LabStep;
@@ -10,6 +14,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,19 +27,24 @@ import java.util.stream.Stream;
  * @param roster who is in the class today. The teams of a lab are in {@link GradedAssignment#roster}
  * @param labs the graded assignments by name, the earliest first. This package calls each a lab, as its files and options do
  * @param order the assignments in the course file at the last grading; empty if there was no such file
+ * @param repositories the Git repositories, which all assignments share
  */
-public record Semester(Optional<Roster> roster, SortedMap<String, GradedAssignment> labs, List<String> order) {
+public record Semester(
+        Optional<Roster> roster,
+        SortedMap<String, GradedAssignment> labs,
+        List<String> order,
+        Repositories repositories) {
     public Semester {
         // a step that is graded by itself follows its lab
         SortedMap<String, GradedAssignment> sorted = new TreeMap<>(Comparator.<String>comparingInt(order::indexOf)
                 .thenComparing(name -> LabStep.find(name).map(LabStep::lab).orElse("") + name));
-        sorted.putAll(labs);
+        labs.forEach((name, lab) -> sorted.put(name, lab.seeing(repositories)));
         labs = sorted;
     }
 
     /** This semester with the assignments {@code names} of a course file. It keeps its order if there are none. */
     public Semester inOrder(List<String> names) {
-        return names.isEmpty() ? this : new Semester(roster, labs, names);
+        return names.isEmpty() ? this : new Semester(roster, labs, names, repositories);
     }
 
     /** Whether the assignment {@code first} is due before {@code second}. */
@@ -56,7 +66,20 @@ public record Semester(Optional<Roster> roster, SortedMap<String, GradedAssignme
     public Semester with(GradedAssignment lab) {
         SortedMap<String, GradedAssignment> all = new TreeMap<>(labs);
         all.put(lab.name(), lab);
-        return new Semester(roster, all, order);
+        return new Semester(roster, all, order, repositories);
+    }
+
+    /**
+     * This semester with the repositories that an import has {@code seen}, each with the origin of its checkout. An owner whom the
+     * instructor has just named is that of all assignments.
+     */
+    Semester with(Map<Repository, Origin> seen, Collection<String> assigned) {
+        Repositories all = repositories.with(List.copyOf(seen.keySet()));
+        SortedMap<String, GradedAssignment> owned = new TreeMap<>(labs);
+        Maps.filterKeys(seen, repository -> assigned.contains(repository.name()))
+                .forEach((repository, origin) ->
+                        owned.replaceAll((name, lab) -> lab.seeing(all).withOwner(repository, origin.owners())));
+        return new Semester(roster, owned, order, all);
     }
 
     /**

@@ -230,8 +230,11 @@ public record SubmissionResult(
         return steps().flatMap(step -> step.tests().stream());
     }
 
-    /** The status in tables. An upload that cannot be read also has the reason. */
+    /** The status in tables. An upload that cannot be read also has the reason, and a commit without work only that. */
     public Text describeStatus() {
+        if (status == Status.EMPTY && translatableReason().key().equals("feedback.only-handed-out")) {
+            return translatableReason();
+        }
         return status == Status.UNREADABLE
                 ? Text.of("feedback.status-with-reason", status.description(), translatableReason())
                 : status.description();

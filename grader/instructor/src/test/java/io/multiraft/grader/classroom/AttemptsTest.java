@@ -147,8 +147,6 @@ class AttemptsTest extends InstructorFixture {
         you.put("in/vossada_LATE_1001_50009_a.zip", 100);
         you.run("grade lab3 in --roster roster.csv");
         you.rules("late.max-days = 5", "days-late.lab3.1001 = 6");
-        assertThat(you.run("table")).contains("is open for 1001 Ada Voss (not graded yet)");
-        you.run("grade lab3");
         assertThat(you.grades("lab3")).isEqualTo("70,0");
     }
 

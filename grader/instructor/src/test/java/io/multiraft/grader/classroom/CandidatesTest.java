@@ -37,6 +37,60 @@ class CandidatesTest extends InstructorFixture {
         assertThat(you.grades("lab3")).isEqualTo(grade);
     }
 
+    @ParameterizedTest
+    @CsvSource({"01-11, 50, 50", "02-10, 50, 80", "02-10, 90, 90"})
+    void aDeadlineSeparatesUploadsWithoutALateRule(String time, int points, String grade) {
+        you.rules("deadlines.lab3 = '2027-03-01 UTC'");
+        handIn("01-10", 80);
+        assertThat(handIn(time, points)).doesNotContain("lab: ");
+
+        assertThat(you.grades("lab3")).isEqualTo(grade);
+    }
+
+    @Test
+    void theMarkOfCanvasSeparatesUploadsWithoutAnyRule() {
+        you.rules("");
+        handInAs("vossada_1001_5001_a.zip", 80);
+        handInAs("vossada_LATE_1001_5002_a.zip", 60);
+
+        assertThat(you.grades("lab3")).isEqualTo("80");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80, ''", "100, 100"})
+    void aGradeIsOpenWhileItCanBeImprovedInTime(int points, String grade) {
+        you.rules(RULES, "extensions.lab3.1001 = '2027-03-12 UTC'");
+        handIn("01-10", points);
+        assertThat(you.grades("lab3")).isEqualTo(grade);
+
+        you.now = Instant.parse("2027-03-13T00:00:00Z");
+        you.run("grade lab3 in");
+        assertThat(you.grades("lab3")).isEqualTo(Integer.toString(points));
+    }
+
+    @Test
+    void theInstructorRejectsAHeldUploadByNamingTheOldOne() {
+        handInAs("vossada_1001_5001_a.zip", 80);
+        you.returnGrades();
+        you.put("in/vossada_1001_5002_a.zip", 90);
+        assertThat(you.run(1, "grade lab3 in")).contains("1001 = \"5001\" in [attempts.lab3]");
+
+        you.rules(RULES, "attempts.lab3.1001 = '5001'");
+        assertThat(you.run("grade lab3 in")).doesNotContain("lab: ");
+        assertThat(you.grades("lab3")).isEqualTo("80");
+        you.rules(RULES, "attempts.lab3.1001 = 'vossada_1001_5002_a.zip'");
+        assertThat(you.grades("lab3"))
+                .as("the instructor's choice needs no consent")
+                .isEqualTo("90");
+    }
+
+    @Test
+    void aNameThatFitsNoAttemptLeavesTheGradeOpen() {
+        you.rules(RULES, "attempts.lab3.1001 = 'v1'");
+
+        assertThat(handIn("01-10", 80)).contains("is open for 1001", "v1 in [attempts.lab3] fits no attempt");
+    }
+
     @Test
     void aTieSpendsNoFreeDay() {
         you.rules(RULES, "late.free-days = 1");

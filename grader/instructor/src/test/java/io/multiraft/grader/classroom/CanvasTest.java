@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.submission.DownloadArchive;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Grades and feedback return to Canvas, and nothing else changes there. */
 class CanvasTest extends InstructorFixture {
@@ -37,7 +39,7 @@ class CanvasTest extends InstructorFixture {
         you.run("grade lab3 in --roster roster.csv");
         you.run("table --gradebook book.csv");
         assertThat(you.grades("lab3")).isEqualTo("90,EX");
-        assertThat(you.lines("book.csv")).endsWith(ADA + "90", BEN + "EX");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE, ADA + "90");
     }
 
     @Test
@@ -46,13 +48,13 @@ class CanvasTest extends InstructorFixture {
         you.run("grade lab3 in --roster roster.csv");
 
         assertThat(you.run("table --gradebook book.csv"))
-                .contains("grade 0.00 of 1001", "as 85 of 100 points", "percent = 85");
-        assertThat(you.lines("book.csv")).endsWith(ADA + "0.00", BEN + "17.00");
+                .contains("grade 0.00 of 1001", "17 of 20 points instead of 0", "percent = 85", "changes no grade");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE);
         you.rules("[[corrections]]", "student = '1002'", "assignment = 'lab3'", "percent = 85", "why = 'oral exam'");
         assertThat(you.run("table --gradebook book.csv --roster roster.csv --accept-changes=1001"))
                 .containsOnlyOnce("the gradebook changes")
                 .doesNotContain("keeps");
-        assertThat(you.lines("book.csv")).endsWith(ADA + "18", BEN + "17");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE, ADA + "18");
     }
 
     @Test
@@ -67,10 +69,10 @@ class CanvasTest extends InstructorFixture {
         assertThat(you.run("table --gradebook book.csv --roster roster.csv"))
                 .containsOnlyOnce("keeps")
                 .doesNotContain("the gradebook changes");
-        assertThat(you.lines("book.csv")).endsWith(ADA + "90,50", BEN + "B+,0");
+        assertThat(you.lines("book.csv")).containsExactly(TITLES + "Lab 4 (78)", POSSIBLE, ADA + "50");
         assertThat(you.run("table --gradebook book.csv --lab lab4 --roster roster.csv"))
                 .contains("keeps the platform's grade B+ of 1002 Okoro, Ben in lab3");
-        assertThat(you.lines("book.csv")).endsWith(ADA + "50", BEN + "0");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE, ADA + "50");
     }
 
     private String returnIn(String adasCell, String bensCell, String options) {
@@ -87,23 +89,25 @@ class CanvasTest extends InstructorFixture {
         you.run("grade lab3 in");
         assertThat(you.run(2, "table --gradebook book.csv")).contains("add --roster FILE");
 
-        for (int repetition = 0; repetition < 2; repetition++) {
-            assertThat(returnIn("18.00", "0.00", ""))
-                    .contains("of 1002 Okoro, Ben from 0.00 to 10")
-                    .doesNotContain("lab: ");
-            assertThat(you.lines("book.csv")).endsWith(ADA + "18", BEN + "10");
-        }
+        assertThat(returnIn("18.00", "0.00", ""))
+                .contains("of 1002 Okoro, Ben from 0.00 to 10")
+                .doesNotContain("lab: ");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE, BEN + "10");
+        assertThat(returnIn("18.00", "0.00", ""))
+                .containsOnlyOnce("lab: ")
+                .contains("the very same export", "overwrites");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE, BEN + "10");
         assertThat(returnIn("18", "0", " --accept-changes"))
                 .as("somebody has entered 0 since")
                 .contains("lab: the gradebook keeps");
-        assertThat(you.lines("book.csv")).endsWith(BEN + "0");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE);
         returnIn("18", "0", " --accept-changes=1002");
-        assertThat(returnIn("18", "0", "")).doesNotContain("lab: ");
+        assertThat(returnIn("18", "0", "")).doesNotContain("keeps");
         assertThat(you.lines("book.csv")).endsWith(BEN + "10");
     }
 
     @Test
-    void theDeductionOfCanvasNeedsNoDecision() {
+    void theDeductionOfCanvasNeedsNoDecisionAndIsNotWrittenBack() {
         you.put("in/okoroben_LATE_1002_50002_lab3.zip", 50);
         export("Lab 3 (77)", "20.00", "", "");
         you.run("grade lab3 in --roster roster.csv");
@@ -111,7 +115,80 @@ class CanvasTest extends InstructorFixture {
         assertThat(returnIn("18.00", "8.00", ""))
                 .contains("Canvas's own deduction")
                 .doesNotContain("lab: ");
-        assertThat(you.lines("book.csv")).endsWith(BEN + "8.00");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE);
+        assertThat(you.run("table")).containsPattern("Ben +40 +40 .*8 of 20 points instead of 10");
+    }
+
+    @Test
+    void aRowIsLeftOutIfOneOfItsCellsMustNotChange() {
+        export("Lab 3 (77),Lab 4 (78)", "100,100", "90,", "17,");
+        you.run("grade lab3 in --roster roster.csv");
+        you.put("lab4", "next/vossada_1001_50002_lab4.zip", 50, 0);
+        you.run("grade lab4 next");
+        you.rules("corrections = [{ student = 1001, assignment = 'lab3', percent = 95, why = 'appeal' }]");
+
+        assertThat(you.run("table --gradebook book.csv --accept-changes=1001"))
+                .containsPattern("lab: the gradebook leaves out 1002, .* write a gradebook with --lab lab4\n");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE + ",", ADA + "95,50");
+    }
+
+    @Test
+    void anOldExportDoesNotHideThatAGradeGoesBack() {
+        export("Lab 3 (77)", "20.00", "", "");
+        you.run("grade lab3 in --roster roster.csv");
+        you.run("table --gradebook book.csv");
+        you.rules("corrections = [{ student = 1002, assignment = 'lab3', percent = 50, why = 'appeal' }]");
+        returnIn("18.00", "0.00", "");
+        you.rules("");
+        returnIn("18.00", "0.00", "");
+
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE, BEN + "0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 45, 9", "true, 50, 10"})
+    void aLateStudentIsLeftOutUntilItIsKnownWhoDeducts(String answer, String grade, String cell) {
+        String rules = "days-late.lab3.1002 = 1\nlate.percent-per-day = 10";
+        you.rules(rules);
+        you.put("in/okoroben_LATE_1002_50002_lab3.zip", 50);
+        export("Lab 3 (77)", "20.00", "", "");
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.run("table --gradebook book.csv"))
+                .containsPattern("lab: .*1002 Okoro, Ben.*canvas-deducts = false");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE, ADA + "18");
+
+        you.rules(rules, "late.canvas-deducts = " + answer);
+        assertThat(returnIn("18.00", "", "")).doesNotContain("lab: ");
+        assertThat(you.grades("lab3")).isEqualTo("90," + grade);
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE, BEN + cell);
+    }
+
+    @Test
+    void theTableAndThePageFollowTheNewestExportAndNoFileForAPlatformDoes() {
+        export("Lab 3 (77),Lab 4 (78)", "20,20", ",", ",");
+        you.run("grade lab3 in --roster roster.csv");
+        you.write("first.csv", String.join("\n", you.lines("roster.csv")));
+        export("Lab 3 (77),Lab 4 (78)", "20,20", "17.00,", "EX,");
+        you.put("lab4", "next/vossada_1001_50002_lab4.zip", 55, 0);
+        you.run("grade lab4 next --roster roster.csv");
+        you.run("grade lab4 next --roster first.csv");
+
+        assertThat(you.run("table --csv table.csv"))
+                .contains("lab4 has 100 points in this table, and 20 on the platform");
+        assertThat(you.lines("table.csv").get(1)).startsWith("1001,\"Voss, Ada\",85,55,70,");
+        assertThat(you.lines("table.csv").get(2)).startsWith("1002,\"Okoro, Ben\",EX,0,0,");
+        you.run("feedback --no-diagrams");
+        assertThat(you.path("results/feedback/1001.html"))
+                .content()
+                .contains("lab3: 85 of 100", "17 of 20 points instead of 18", "lab4: 55 of 100", "11 of 20 points");
+        you.run("export --format gradescope");
+        assertThat(you.path("results/exports/gradescope/lab3/1001.json"))
+                .content()
+                .contains("\"score\" : 90");
+
+        you.run("table --gradebook book.csv --lab lab3 --roster roster.csv --accept-changes=1001");
+        you.run("grade lab4 next --roster roster.csv");
+        assertThat(you.run("table")).containsPattern("Ada +90 +55");
     }
 
     @Test
@@ -127,7 +204,7 @@ class CanvasTest extends InstructorFixture {
                 "\"Lin, Dov\",1003,S7003,dlin,B,");
         you.run("table --gradebook book.csv --roster roster.csv");
         assertThat(you.grades("lab3")).isEqualTo("90,EX");
-        assertThat(you.lines("book.csv")).endsWith(BEN + "EX");
+        assertThat(you.lines("book.csv")).endsWith(POSSIBLE, ADA + "18");
     }
 
     @Test
@@ -162,10 +239,9 @@ class CanvasTest extends InstructorFixture {
         assertThat(you.run(2, "table --gradebook book.csv --lab lab3")).contains("--column: Config server (77)");
         assertThat(you.run("table --gradebook book.csv --lab lab3 --column Config+server"))
                 .contains("stays excused");
-        assertThat(you.lines("book.csv"))
-                .containsExactly(TITLES + "Config server (77)", POSSIBLE, ADA + "18", BEN + "EX");
+        assertThat(you.lines("book.csv")).containsExactly(TITLES + "Config server (77)", POSSIBLE, ADA + "18");
         you.run("table --gradebook book.csv --column Bonus --out-of 5");
-        assertThat(you.lines("book.csv")).containsExactly(TITLES + "Bonus", POSSIBLE + "5", ADA + "4.5", BEN + "0");
+        assertThat(you.lines("book.csv")).containsExactly(TITLES + "Bonus", POSSIBLE + "5", ADA + "4.5", BEN + "EX");
     }
 
     @Test

@@ -87,12 +87,11 @@ class EarlierResultsTest extends InstructorFixture {
         assertThat(you.run(2, "export --format classroom50")).contains("has several");
         you.write("roster.csv", "id,login,name", "1,alice,Alice Ames", "2,bob,Bob Berg", "3,,王小明");
         String command = "grade lab3 submissions --roster roster.csv --change-settings";
-        assertThat(you.run(2, command)).contains("a correction in points", "percent = 5 keeps");
-        you.rules(FileAccess.read(you.path("results/class.toml")).replace("points = 5", "percent = 5"));
+
         assertThat(you.run(1, command)).contains("with a secret seed", "1 Alice Ames, lab3: 24 -> 0");
         assertThat(you.grades("lab3")).isEqualTo("24,5,0");
         you.run("table --accept-changes");
-        assertThat(you.run("table")).contains("graded again: asked for it", "set to 5%");
+        assertThat(you.run("table")).contains("graded again: asked for it", "+5");
         assertThat(you.grades("lab3")).isEqualTo("0,5,0");
         assertThat(you.path("results/lab3/replaced/alice/1.json")).content().contains("\"score\" : 30");
     }
@@ -144,6 +143,44 @@ class EarlierResultsTest extends InstructorFixture {
                         "Ada Voss, 3A: 21 -> 30 (extension until 2026-03-13 23:59)",
                         "Gil Hart, 3A: 0 -> open");
         assertThat(you.grades("3A")).isEqualTo("30,24,24,0,,");
+    }
+
+    private void openWithRepositories() {
+        openWithCourse("e960de5e");
+        you.shell("for bundle in bundles/*; do git clone -q $bundle in/$(basename $bundle .bundle); done");
+    }
+
+    @Test
+    void theRepositoriesOfE960de5eGiveTheSameTables() {
+        openWithCourse("e960de5e");
+        you.run("merge results --results merged");
+        for (String results : List.of("results", "merged")) {
+            assertSameAsInRelease(results);
+            assertThat(you.run("explain 1001 --results " + results))
+                    .isEqualTo(FileAccess.read(you.path("explain.txt")));
+        }
+        String lenient = you.run("table --results lenient");
+        assertThat(withoutNotes(lenient))
+                .isEqualTo(FileAccess.read(you.path("lenient.txt")).strip());
+        assertThat(lenient).containsPattern("lab: .*last attempt of 1001, 1002, 1004 count");
+    }
+
+    @Test
+    @Tag("ci")
+    void theNextImportListsTheWrongGradesOfE960de5e() {
+        openWithRepositories();
+
+        assertThat(you.run(1, "grade balance in"))
+                .contains("1001 Voss, Ada, balance: 24 -> 30", "is open for 1003 Tan, Cy (held at 0)")
+                .doesNotContain("belong to nobody");
+        you.run("table --accept-changes");
+        assertThat(you.grades("balance")).isEqualTo("30,30,,27");
+        assertThat(you.path("results/.gitignore")).content().contains("/repositories.json");
+
+        assertThat(you.run(1, "grade balance in --results lenient")).contains("1002 Lund, Bo, balance: 0 -> ");
+        assertThat(you.table("lenient").rows())
+                .map(row -> row.grade("balance").text())
+                .containsExactly("30", "0", "0", "30");
     }
 
     private void openWithCourse(String release) {

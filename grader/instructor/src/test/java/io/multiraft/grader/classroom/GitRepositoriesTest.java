@@ -90,7 +90,7 @@ class GitRepositoriesTest extends InstructorFixture {
     }
 
     @Test
-    void workOnAnotherBranchArrivesWithItsMerge() {
+    void workOnAnotherBranchCountsOnceItIsMerged() {
         commit(10, "01T12:00");
         you.shell("cd server; git checkout -qb work");
         commit(100, "07T12:00");
@@ -103,7 +103,7 @@ class GitRepositoriesTest extends InstructorFixture {
                 "cd server; git -c user.name=A -c user.email=a@b merge -q --no-ff --no-commit work; commit 2027-03-09T12:00:00Z");
         you.shell("git -C in/ada pull -q");
         you.run("grade lab3 in");
-        assertThat(you.grades("lab3")).isEqualTo("90");
+        assertThat(you.grades("lab3")).isEqualTo("100");
     }
 
     @Test

@@ -112,7 +112,7 @@ final class Instructor {
         write("results/class.toml", lines);
     }
 
-    private String packageOf(String assignment) {
+    String packageOf(String assignment) {
         return assignment.startsWith("lab")
                 ? assignment
                 : Scope.of(folder, assignment).lastLab();
@@ -133,14 +133,17 @@ final class Instructor {
                 Files.setLastModifiedTime(path(name + "/A.java"), FileTime.from(NOW.minus(Duration.ofDays(ageDays)))));
     }
 
-    /** Runs a script in the folder. It can use {@code commit TIME}, which commits all files of its repository. */
+    /** Runs a script in the folder. It can use {@code commit TIME}, which commits all files of its repository, and {@code at TIME COMMAND} for any other command of Git. */
     String shell(String script) {
         String functions = """
         commit() {
           [ -d .git ] || git init -qb main
           git add -A
-          GIT_COMMITTER_DATE=$1 git -c user.name=A -c user.email=a@example.org -c commit.gpgsign=false commit -qm "$1"
-        }
+          at "$1" commit -qm "$1"
+                }
+                at() {
+                  GIT_AUTHOR_DATE=$1 GIT_COMMITTER_DATE=$1 git -c user.name=A -c user.email=a@example.org -c commit.gpgsign=false "${@:2}"
+                }
         """;
         return FileAccess.unchecked(() -> Programs.run(0, folder, "bash", "-ec", functions + script));
     }

@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.submission.DownloadArchive;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,9 +67,21 @@ class MoodleTest extends InstructorFixture {
         you.run("grade lab4 next --roster roster.csv");
 
         assertThat(you.run("table --gradebook book.csv --lab lab3")).contains("keeps the platform's grade 17,50");
-        assertThat(you.lines("book.csv")).endsWith("Participant 72,Dov Lin,dl@example.org,\"17,50\",-");
+        assertThat(you.lines("book.csv")).endsWith("Participant 71,Ada Voss,av@example.org,20,-");
         assertThat(you.run("table --gradebook book.csv --lab lab4")).doesNotContain("keeps");
         assertThat(you.lines("book.csv")).endsWith("Participant 92,Dov Lin,dl@example.org,0,-");
+    }
+
+    @Test
+    void theWorksheetOfAnotherAssignmentIsRefused() {
+        String titles = "Identifier,Full name,Email address,Status,Grade,Maximum grade,Last modified (grade)";
+        you.write("roster.csv", titles, "Participant 71,Ada Voss,av@example.org,Submitted,,20,-");
+        you.run("grade lab3 in --roster roster.csv");
+        you.write("roster.csv", titles, "Participant 91,Ada Voss,av@example.org,Submitted,5,20,-");
+        Map<String, String> before = you.files("results");
+
+        assertThat(you.run(2, "grade lab3 in --roster roster.csv")).contains("the roster is not that of lab3");
+        assertThat(you.files("results")).isEqualTo(before);
     }
 
     @Test

@@ -34,7 +34,9 @@ class OpenGradesTest extends InstructorFixture {
         assertThat(you.run("table --gradebook book.csv --lab lab3"))
                 .containsPattern("lab: lab3 is open for 1001 Ada Voss .*" + Pattern.quote(advice));
         assertThat(you.grades("lab3")).matches("(,.*)?");
-        assertThat(you.lines("book.csv").get(1)).matches(".*,(,-)?");
+        assertThat(you.lines("book.csv"))
+                .filteredOn(line -> line.contains("Ada"))
+                .allMatch(line -> line.endsWith(","));
         you.run("export --format gradescope");
         assertThat(you.path("results/exports/gradescope/lab3/1001.json")).doesNotExist();
         you.run("feedback --no-diagrams");

@@ -7,10 +7,8 @@ import static io.multiraft.grader.classroom.SemesterModel.WITH_GIT;
 import static io.multiraft.grader.classroom.SemesterModel.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.SemesterModel.Lab;
@@ -23,7 +21,7 @@ import io.multiraft.grader.classroom.table.Standing;
 import io.multiraft.grader.testing.RandomCourse;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
-import java.time.LocalTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -37,13 +35,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Enters random commands, also for a Git repository. After each of them, the computed grades must be those of a {@link
+ * Enters random commands, also for a {@link RandomRepository}. After each of them, the computed grades must be those of a {@link
  * SemesterModel}, or open if something is unknown. Repeating a command changes nothing, and the record of returned grades
  * changes only held ones. A {@link ReturnedSemester} checks what reaches the students and the platform.
  */
 final class RandomSemester {
     private static final String ACCEPT = " --accept-changes";
-    private static final int KINDS_OF_STEPS = 16;
+    private static final int KINDS_OF_STEPS = 18;
     private static final GradeRecord NO_RECORD = new GradeRecord("none.json");
 
     private final Instructor you;
@@ -64,10 +62,11 @@ final class RandomSemester {
 
     private final ReturnedSemester returned;
 
-    /** The commits of each assignment, the oldest first. */
-    private final ListMultimap<String, Upload> commits = ArrayListMultimap.create();
+    private final RandomRepository repository;
 
-    RandomSemester(Path folder, long seed) {
+    private boolean haveExtensionsEnded;
+
+    RandomSemester(Path folder, long seed, boolean hasLateRule) {
         you = new Instructor(folder);
         you.earnsPercentage = true;
         random = new Random(seed);
@@ -77,7 +76,8 @@ final class RandomSemester {
         while (names.size() > 2) {
             names.remove(random.nextInt(names.size()));
         }
-        model = new SemesterModel(names);
+        model = new SemesterModel(names, hasLateRule);
+        repository = new RandomRepository(you, random, names, () -> unusedCode.remove(0), model.history);
         returned = new ReturnedSemester(you, random, log);
         writeRules("");
     }
@@ -86,12 +86,14 @@ final class RandomSemester {
     private void writeRules(String oneMore) {
         List<String> lines = new ArrayList<>(List.of(
                 "deadlines = { %s = '2027-03-01 UTC', %s = '2027-03-01 UTC' }".formatted(names.get(0), names.get(1)),
-                "late = { percent-per-day = 10, free-days = 1, max-days = 3 }"));
+                model.hasLateRule ? "late = { percent-per-day = 10, free-days = 1, max-days = 3 }" : ""));
         StringBuilder corrections = new StringBuilder(oneMore);
         model.labs.forEach((name, lab) -> {
             lab.enteredDays.forEach((upload, days) -> lines.add(
                     "days-late.%s.%s.%d = %d".formatted(name, id(upload.student()), 5000 + upload.minute(), days)));
-            lab.extensions.forEach((student, day) -> lines.add("extensions.%s.%s = '2027-03-0%d 10:%d UTC'"
+            lab.confirmedRebases.forEach(commit ->
+                    lines.add("days-late.%s.%s.%s = 0".formatted(name, id(WITH_GIT), model.history.ids.get(commit))));
+            lab.extensions.forEach((student, day) -> lines.add("extensions.%s.%s = '2027-03-%02d 10:%d UTC'"
                     .formatted(name, id(student), 1 + day, SemesterModel.LAST_MINUTE_OF_EXTENSION)));
             lab.percents.forEach(
                     (student, percent) -> corrections.append(correction(name, student, "percent = " + percent)));
@@ -113,6 +115,8 @@ final class RandomSemester {
 
     /** Ends the semester: completes the gradings, and compares the maxima of the results with those of the course. */
     void end() {
+        you.now = you.now.plus(Duration.ofDays(SemesterModel.RUNNING_EXTENSION));
+        haveExtensionsEnded = true;
         for (String lab : names) {
             String command = gradeAndAccept(lab);
             enterAllDays(model.labs.get(lab));
@@ -135,7 +139,11 @@ final class RandomSemester {
         }
     }
 
-    private static void enterAllDays(Lab lab) {
+    private void enterAllDays(Lab lab) {
+        model.history.authored.keySet().stream()
+                .filter(lab::needsEnteredDays)
+                .toList()
+                .forEach(lab.confirmedRebases::add);
         lab.candidates(WITHOUT_TIMES).forEach(upload -> lab.enteredDays.putIfAbsent(upload, upload.minute() % 5));
     }
 
@@ -179,8 +187,9 @@ final class RandomSemester {
             case 4 -> merge(lab);
             case 5, 6 -> regrade(lab);
             case 7, 8 -> gradeUnasked(lab);
-            case 9, 12 -> complete(lab, commitAndGrade(lab));
-            case 13 -> extend(lab);
+            case 9, 12, 16 -> complete(lab, commitAndGrade(lab));
+            case 17 -> extend(lab, SemesterModel.RUNNING_EXTENSION);
+            case 13 -> extend(lab, 1 + random.nextInt(2));
             case 14 -> removeDeadlines();
             case 10 -> gradeOnSlowMachine(lab);
             case 11 -> decide(lab);
@@ -211,7 +220,7 @@ final class RandomSemester {
     }
 
     private String grade(String name) {
-        Lab lab = model.labs.computeIfAbsent(name, any -> new Lab());
+        Lab lab = model.labs.computeIfAbsent(name, any -> model.new Lab());
         lab.outOf = maxima.get(name) > 0 ? maxima.get(name) : bonuses.get(name);
         lab.allPoints = maxima.get(name) + bonuses.getOrDefault(name, 0);
         String command = "grade " + name + " " + download(name);
@@ -238,59 +247,54 @@ final class RandomSemester {
         }
     }
 
-    /** Adds commits, of which some begin a new late day. */
     private String commitAndGrade(String lab) {
-        for (int i = random.nextInt(3); i >= 0; i--) {
-            Upload last = Iterables.getLast(commits.get(lab), new Upload(0, 0, 0, 0));
-            Upload next = new Upload(
-                    WITH_GIT,
-                    last.daysLate() + random.nextInt(2),
-                    last.minute() + 1 + random.nextInt(2),
-                    unusedCode.remove(0));
-            commits.put(lab, next);
-            you.commit(
-                    lab,
-                    repositoryOf(lab),
-                    next.code(),
-                    "%02dT%s".formatted(1 + next.daysLate(), LocalTime.of(10, 0).plusMinutes(next.minute())));
-        }
+        log.add(repository.work());
+
         return gradeRepository(lab);
     }
 
-    private static String repositoryOf(String lab) {
-        return "repositories-" + lab + "/labs-" + id(WITH_GIT);
-    }
-
+    /** The import is for one assignment, but all that are handed in with the repository see its commits. */
     private String gradeRepository(String name) {
         Lab lab = model.labs.get(name);
-        lab.uploads.addAll(commits.get(name));
+        lab.seesRepository = repository.exists();
+
+        for (Lab each : Iterables.filter(model.labs.values(), each -> each.seesRepository)) {
+            model.history.published.stream().map(model.history::sourceOf).forEach(each.uploads::add);
+            each.uploads.forEach(upload -> each.graders.putIfAbsent(upload.code(), you.strictness));
+        }
         lab.useGrader(you.strictness, false);
-        return "grade " + name + (commits.containsKey(name) ? " repositories-" + name : "");
+        return "grade " + name + (repository.exists() ? " " + RandomRepository.DOWNLOAD : "");
     }
 
     /** In the first assignment, whose free days are always the same, an extension lowers no grade. */
-    private void extend(String lab) {
-        int student = random.nextInt(WITHOUT_TIMES);
-        complete(lab, gradeRepository(lab));
-        String before = computedCells().get(id(student) + ", " + lab);
-        model.labs.get(lab).extensions.merge(student, 1 + random.nextInt(2), (old, more) -> Math.min(5, old + more));
+    private void extend(String name, int days) {
+        int student = random.nextBoolean() ? WITH_GIT : random.nextInt(WITH_GIT);
+        Lab lab = model.labs.get(name);
+        complete(name, gradeRepository(name));
+        String before = computedCells().get(id(student) + ", " + name);
+        lab.extensions.merge(student, days, (old, more) -> Math.max(Math.max(old, more), Math.min(5, old + more)));
+
         changeRules();
-        complete(lab, gradeRepository(lab));
-        if (lab.equals(model.labs.firstKey()) && !model.labs.get(lab).percents.containsKey(student)) {
-            assertThat(Double.valueOf(computedCells().get(id(student) + ", " + lab)))
+        complete(name, gradeRepository(name));
+        boolean isKnown = !before.isEmpty()
+                && !computedCells().get(id(student) + ", " + name).isEmpty();
+        if (name.equals(model.labs.firstKey()) && !lab.percents.containsKey(student) && isKnown) {
+            assertThat(Double.valueOf(computedCells().get(id(student) + ", " + name)))
                     .as("%s", log)
                     .isGreaterThanOrEqualTo(Double.valueOf(before));
         }
     }
 
-    /** Without the deadlines and extensions, no grade is higher than with them. */
+    /** Without the deadlines and extensions, no grade is higher than with them, except that the checked-out commit counts if it needs no date. */
     private void removeDeadlines() {
+        boolean chargesAllCommits =
+                model.hasLateRule && model.labs.values().stream().allMatch(lab -> lab.confirmedRebases.isEmpty());
         Map<String, String> before = computedCells();
         you.rules(you.lines("results/class.toml").stream()
                 .filter(line -> !line.matches("(deadlines|extensions).*"))
                 .toArray(String[]::new));
         computedCells().forEach((who, cell) -> {
-            if (!cell.isEmpty() && !before.get(who).isEmpty()) {
+            if (!cell.isEmpty() && !before.get(who).isEmpty() && (chargesAllCommits || !who.startsWith(id(WITH_GIT)))) {
                 assertThat(Double.valueOf(cell))
                         .as("%s after %s", who, log)
                         .isLessThanOrEqualTo(Double.valueOf(before.get(who)));
@@ -323,7 +327,7 @@ final class RandomSemester {
         assertFollowsModel("");
     }
 
-    /** A correction in points stops each command that would replace its result. The instructor then removes it. */
+    /** A correction in points holds its result while all others are graded again, even if all changes are accepted. The instructor then removes it. */
     private void correctInPoints(String lab) {
         int student = random.nextInt(STUDENTS);
         Standing standing = you.table().rows().get(student).standings().get(lab);
@@ -336,10 +340,16 @@ final class RandomSemester {
         }
         returned.allow(id(student), lab);
         writeRules(correction(lab, student, "points = 25"));
-        for (String command : List.of(
-                "regrade " + id(student) + " --why appeal --lab " + lab,
-                "grade " + lab + " --change-settings --seed 7")) {
-            assertThat(you.run(2, command)).contains("a correction in points");
+        String before = you.table().rows().get(student).grade(lab).text();
+        Lab own = model.labs.get(lab);
+        own.seed = 1 + (own.seed + 19) % 60;
+        own.useGrader(you.strictness, true);
+        String output = run(lab, "grade " + lab + " --change-settings --seed " + own.seed + ACCEPT);
+        assertThat(you.exitCode).as(output).isLessThan(2);
+        if (lab.equals(model.labs.firstKey())) {
+            assertThat(you.table().rows().get(student).grade(lab).text())
+                    .as("%s%n%s", log, output)
+                    .isEqualTo(before);
         }
         changeRules();
     }
@@ -402,16 +412,20 @@ final class RandomSemester {
                 && choice.attempt().code() != null
                 && !standing.isHeld()
                 && new ResultFolder(you.path("results")).copies(lab).isCurrent(choice)) {
-            String source = SampleFiles.text(Iterables.getOnlyElement(you.table()
+            String source = SampleFiles.text(you.table()
                     .semester()
                     .lab(lab)
                     .store()
                     .code(choice.attempt().code())
-                    .values()));
+                    .firstEntry()
+                    .getValue());
             Upload upload = Iterables.find(
                     model.labs.get(lab).uploads, each -> source.contains("// " + each.code() + " points"));
             int code = unusedCode.remove(0);
-            you.correct(lab, id(student), code);
+            String sources = "results/" + lab + "/sources/" + id(student);
+            you.files(sources)
+                    .forEach((file, text) ->
+                            you.write(sources + "/" + file, text.replaceFirst("\\d+ points", code + " points")));
             model.labs.get(lab).corrections.put(upload, code);
             model.labs.get(lab).graders.put(code, you.strictness);
             returned.assertChangesAreNamed(enter(lab, "regrade " + id(student) + " --why appeal --lab " + lab));
@@ -481,10 +495,10 @@ final class RandomSemester {
                 lab.gradings.add(new SemesterModel.Grading(codeAndSeed.get(0), codeAndSeed.get(1), you.strictness));
             }
         }
-        Pattern.compile("accepted: (\\d+), (\\S+): ")
-                .matcher(output)
-                .results()
-                .forEach(line -> returned.allow(line.group(1), line.group(2)));
+        Pattern.compile("accepted: (\\d+), (\\S+): ").matcher(output).results().forEach(line -> {
+            returned.allow(line.group(1), line.group(2));
+            model.labs.get(line.group(2)).hasConsent |= line.group(1).equals(id(WITH_GIT));
+        });
         assertThat(command.contains(ACCEPT) || !output.contains("accepted: "))
                 .as(output)
                 .isTrue();
@@ -504,16 +518,35 @@ final class RandomSemester {
     private void assertFollowsModel(String output) {
         Map<String, String> computed = computedCells();
         List<Row> rows = you.table().rows();
+        if (!model.hasLateRule) {
+            model.labs.keySet().forEach(this::assertOffersBestCommit);
+        }
         for (int student = 0; student < STUDENTS; student++) {
             Row row = rows.get(student);
             boolean hasHeldGrade = row.standings().values().stream().anyMatch(Standing::isHeld);
             for (String lab : model.labs.keySet()) {
                 String who = row.name() + ", " + lab;
                 assertCell(student, lab, computed.get(who), who + " after " + log + "\n" + output);
-                assertThat(hasHeldGrade || row.grades().get(lab).text().equals(computed.get(who)))
+                boolean mayHaveLateCommit = student == WITH_GIT && !model.hasLateRule && model.labs.get(lab).hasConsent;
+                assertThat(hasHeldGrade
+                                || mayHaveLateCommit
+                                || row.grades().get(lab).text().equals(computed.get(who)))
                         .as("%s after %s", who, log)
                         .isTrue();
             }
+        }
+    }
+
+    /** The instructor is asked for consent if, and only if, a late commit is better. */
+    private void assertOffersBestCommit(String lab) {
+        Standing standing = you.table("results", NO_RECORD).rows().get(WITH_GIT).standing(lab);
+        LabGrade best = standing.offer() == null
+                ? standing.computed()
+                : standing.offer().computed();
+        if (best.isFinal() && !best.isSet() && standing.computed().isFinal()) {
+            assertThat(best.points())
+                    .as("%s after %s", lab, log)
+                    .isEqualTo(model.labs.get(lab).bestPoints(WITH_GIT));
         }
     }
 
@@ -521,6 +554,10 @@ final class RandomSemester {
     private void assertCell(int student, String lab, String cell, String context) {
         boolean isSet = model.labs.get(lab).percents.containsKey(student);
         Lab first = model.labs.get(model.labs.firstKey());
+        Lab own = model.labs.get(lab);
+        if (own.hasRunningExtension(student) && !haveExtensionsEnded && !isSet) {
+            assertThat(cell).as(context).isIn("", Integer.toString(own.allPoints));
+        }
         if (cell.isEmpty()) {
             // the folder learns the maximum, of which a percentage is taken, from a result
             assertThat(

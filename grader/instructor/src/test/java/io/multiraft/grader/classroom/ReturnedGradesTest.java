@@ -205,6 +205,7 @@ class ReturnedGradesTest extends InstructorFixture {
 
         you.run(1, "merge machine");
 
+        assertThat(before.remove("platform.json")).isNotNull();
         assertThat(before).hasSize(3);
         before.forEach((name, text) -> {
             JsonNode united = Json.read(you.path("results/lab3/returned/" + name), JsonNode.class);
@@ -243,9 +244,9 @@ class ReturnedGradesTest extends InstructorFixture {
         String command = "table --gradebook book.csv --lab lab3 --roster new.csv";
 
         assertThat(you.run(command)).contains("keeps the platform's grade 0.00 of 1001 Ada", "percent = 95");
-        assertThat(you.lines("book.csv")).endsWith("1001,Ada,0.00", "1002,Ben,95", "1003,Dov,B+");
+        assertThat(you.lines("book.csv")).containsExactly("ID,Name,lab3");
         you.run(command + " --accept-changes=1002");
-        assertThat(you.lines("book.csv")).endsWith("1001,Ada,0.00", "1002,Ben,60", "1003,Dov,B+");
+        assertThat(you.lines("book.csv")).containsExactly("ID,Name,lab3", "1002,Ben,60");
         you.run(command + " --accept-changes=1001,Dov");
         assertThat(you.lines("book.csv")).endsWith("1001,Ada,80", "1002,Ben,60", "1003,Dov,0");
     }
@@ -291,10 +292,12 @@ class ReturnedGradesTest extends InstructorFixture {
                 "regrade 1002 --why typo",
                 "grade lab3 --change-settings --seed 2",
                 "grade lab3 late --accept-changes")) {
-            assertThat(you.run(2, command)).contains("a correction in points", "1002 Ben in lab3 (percent = 85");
-            assertThat(you.grades("lab3")).isEqualTo("80,85,0");
+            assertThat(you.enter(command)).contains("1002 Ben, lab3: 85 -> ", "only --accept-changes=1002 adds them");
+            assertThat(you.grades("lab3")).endsWith(",85,0");
         }
-        you.run("regrade 1001 --why appeal");
+        assertThat(you.grades("lab3")).as("the others are graded again").isEqualTo("79,85,0");
+        you.run("table --accept-changes=1002");
+        assertThat(you.grades("lab3")).isEqualTo("79,124,0");
     }
 
     @Test
@@ -303,7 +306,7 @@ class ReturnedGradesTest extends InstructorFixture {
         you.put("late/1003", 70);
 
         you.run(1, "grade lab3 late");
-        you.run(2, "grade lab3 late --accept-changes");
+        you.run(1, "grade lab3 late --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("80,60,70");
     }
 

@@ -27,6 +27,8 @@ final class ReturnedSemester {
     /** {@code code} is null if nothing was handed in. */
     private record Returned(String cell, double percent, String code) {}
 
+    private static final double KEPT_BY_PLATFORM = 0.8;
+
     private final Instructor you;
     private final Random random;
     private final List<String> log;
@@ -38,6 +40,9 @@ final class ReturnedSemester {
 
     /** Those of the cells that a person has entered. */
     private final Set<String> foreign = new HashSet<>();
+
+    /** Those from which the platform has deducted. */
+    private final Set<String> reduced = new HashSet<>();
 
     private int exports;
 
@@ -114,7 +119,7 @@ final class ReturnedSemester {
         }
     }
 
-    /** A person enters a grade on the platform now and then.  Each gradebook is imported. */
+    /** A person enters a grade on the platform now and then. Each gradebook is imported, and has only the cells that are to change. */
     private void writeGradebook(GradeTable table, String lab) {
         String edited = SemesterModel.id(random.nextInt(2 * SemesterModel.STUDENTS));
         if (table.names().contains(edited)) {
@@ -137,16 +142,33 @@ final class ReturnedSemester {
         you.run(command);
         assertThat(you.lines("book.csv")).as("the same export after %s", log).isEqualTo(book);
 
-        for (Row row : table.rows()) {
-            String who = row.name() + ", " + lab;
-            LabGrade grade = row.grades().get(lab);
-            boolean isKept = grade.isOpen()
-                    || (foreign.contains(who) && !(isNamed && row.name().equals(named)));
-            String cell = isKept ? platform.row(lab).getOrDefault(row.name(), "") : grade.text();
-            assertThat(book).as("%s", log).contains(row.name() + "," + cell);
-            platform.put(lab, row.name(), cell);
-            if (!isKept) {
-                foreign.remove(who);
+        table.rows()
+                .forEach(row -> importRow(book, row, lab, isNamed && row.name().equals(named)));
+    }
+
+    /** The platform deducts from each cell that it imports for its late student, as Canvas does. */
+    private void importRow(List<String> book, Row row, String lab, boolean isNamed) {
+        String who = row.name() + ", " + lab;
+        LabGrade grade = row.grade(lab);
+        String old = platform.row(lab).getOrDefault(row.name(), "");
+        List<String> lines =
+                book.stream().filter(line -> line.startsWith(row.name() + ",")).toList();
+        boolean isLeftAlone = grade.isOpen() || (foreign.contains(who) && !isNamed);
+        List<String> change =
+                isLeftAlone || old.equals(grade.text()) ? List.of() : List.of(row.name() + "," + grade.text());
+        // a reduced cell looks like one that a person has entered, so it may stay
+        assertThat(lines)
+                .as("%s after %s", who, log)
+                .isIn(change, reduced.contains(who) && !isNamed ? List.of() : change);
+        if (!isLeftAlone) {
+            foreign.remove(who);
+        }
+        if (!lines.isEmpty()) {
+            boolean deducts = row.name().equals(SemesterModel.id(SemesterModel.WITHOUT_TIMES)) && grade.points() > 0;
+            platform.put(lab, row.name(), deducts ? Numbers.text(grade.points() * KEPT_BY_PLATFORM) : grade.text());
+            reduced.remove(who);
+            if (deducts) {
+                reduced.add(who);
             }
         }
     }

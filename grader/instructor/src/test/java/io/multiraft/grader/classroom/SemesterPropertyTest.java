@@ -20,19 +20,25 @@ import net.jqwik.api.Tag;
 class SemesterPropertyTest {
     @Property(tries = 1, seed = "1", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
     void aSemesterFollowsTheModel(@ForAll long seed) {
-        play(seed, 16);
+        play(seed, 18, true);
+    }
+
+    @Tag("ci")
+    @Example
+    void aSemesterWithoutALateRuleFollowsTheModel() {
+        play(4, 18, false);
     }
 
     @Tag("ci")
     @Example
     void aSemesterWithAnAssignmentThatHasOnlyABonusFollowsTheModel() {
-        play(-8942, 20);
+        play(-8942, 20, true);
     }
 
     @Tag("release")
     @Property(tries = 40, seed = "2", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
-    void manySemestersFollowTheModel(@ForAll long seed) {
-        play(seed, 20);
+    void manySemestersFollowTheModel(@ForAll long seed, @ForAll boolean hasLateRule) {
+        play(seed, 20, hasLateRule);
     }
 
     @Property(tries = 1, seed = "3", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
@@ -54,11 +60,11 @@ class SemesterPropertyTest {
         }
     }
 
-    private static void play(long seed, int commands) {
+    private static void play(long seed, int commands, boolean hasLateRule) {
         String home = SampleFiles.HOME.toString();
         try (TemporaryFolder folder = new TemporaryFolder("lab-test-")) {
             System.setProperty("lab.home", folder.path().toString());
-            RandomSemester semester = new RandomSemester(folder.path(), seed);
+            RandomSemester semester = new RandomSemester(folder.path(), seed, hasLateRule);
             IntStream.range(0, commands / 2).forEach(command -> semester.step());
             semester.updateGrader();
             IntStream.range(commands / 2, commands).forEach(command -> semester.step());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.submission;
 
+import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.launcher.RunningTime;
@@ -16,6 +17,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -30,7 +32,8 @@ final class GitRepository {
     private static final List<String> REF_PATHS = List.of("HEAD", "packed-refs", "refs", "reftable", "shallow");
     private static final long MAX_REF_BYTES = 10_000_000;
     private static final int MAX_CONFIGURATION_BYTES = 100_000;
-    private static final int MAX_OUTPUT_BYTES = 1_000_000;
+    private static final int MAX_OUTPUT_BYTES = 5_000_000;
+    private static final Pattern ORIGIN = Pattern.compile("\\[remote \"origin\"][^\\[]*?\\burl *= *(.*)");
     private static final Pattern SHA_256 = Pattern.compile("(?i)objectformat\\s*=\\s*\"?sha256");
 
     /**
@@ -127,15 +130,27 @@ final class GitRepository {
         Files.createDirectories(target.resolve("refs")); // Git expects it even if it is empty
     }
 
+    /** A hash of the address that {@code repository} was cloned from. The address itself may contain a password. */
+    static String originOf(Path repository) {
+        Matcher origin = ORIGIN.matcher(FileAccess.unchecked(() -> ownConfiguration(repository)));
+        return Hashing.crc32()
+                .hashString(origin.find() ? origin.group(1) : "", StandardCharsets.UTF_8)
+                .toString();
+    }
+
+    private static String ownConfiguration(Path repository) throws IOException {
+        Path file = repository.resolve("config");
+        if (!Files.exists(file)) {
+            return "";
+        }
+        try (InputStream stream = Files.newInputStream(file)) {
+            return new String(stream.readNBytes(MAX_CONFIGURATION_BYTES), StandardCharsets.UTF_8);
+        }
+    }
+
     /** The configuration of a repository with the same format as {@code repository}. */
     private static String configuration(Path repository) throws IOException {
-        Path original = repository.resolve("config");
-        String text = "";
-        if (Files.exists(original)) {
-            try (InputStream stream = Files.newInputStream(original)) {
-                text = new String(stream.readNBytes(MAX_CONFIGURATION_BYTES), StandardCharsets.UTF_8);
-            }
-        }
+        String text = ownConfiguration(repository);
         // multiPackIndex is off, because such an index can name the packs of another repository
         return "[core]\nrepositoryformatversion = 1\nbare = true\nmultiPackIndex = false\n[extensions]\n"
                 + (SHA_256.matcher(text).find() ? "objectformat = sha256\n" : "")

@@ -39,6 +39,11 @@ public final class RejectedSubmissionException extends Exception {
         return new RejectedSubmissionException(Reason.EMPTY, Text.of("feedback.no-java-files"));
     }
 
+    /** The rejection of a commit that has only the code that was handed out. */
+    public static RejectedSubmissionException handedOut() {
+        return new RejectedSubmissionException(Reason.EMPTY, Text.of("feedback.only-handed-out"));
+    }
+
     /** The rejection of a submission without code of {@code lab}. */
     public static RejectedSubmissionException without(String lab) {
         return new RejectedSubmissionException(Reason.MISSING_FILES, Text.of("feedback.package-missing", lab));

@@ -94,6 +94,19 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
                 || (assignment.steps().stream().allMatch(step -> course.isBonus(step.name())) && hasAnswer(code));
     }
 
+    /** Whether {@code code} has no work on the assignment, but only what students have got. */
+    public boolean isHandedOut(StudentCode code) {
+        return isSkeleton(code) && !hasAnswer(code);
+    }
+
+    private boolean isSkeleton(StudentCode code) {
+        Skeletons skeletons = new Skeletons(home);
+        return assignment.labs().stream().anyMatch(code::has)
+                && assignment.labs().stream()
+                        .allMatch(lab ->
+                                skeletons.isUnchanged(lab, code.filesOf(lab).values()));
+    }
+
     /** The rejection of a submission that this scope does not accept. */
     public RejectedSubmissionException rejection() {
         return assignment.steps().isEmpty()
@@ -115,14 +128,10 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
                 remarks.add(RejectedSubmissionException.without(lab).text());
             }
         }
-        Skeletons skeletons = new Skeletons(home);
-        if (assignment.labs().stream().anyMatch(code::has)
-                && assignment.labs().stream()
-                        .allMatch(lab ->
-                                skeletons.isUnchanged(lab, code.filesOf(lab).values()))) {
+        if (isSkeleton(code)) {
             remarks.add(Text.of("feedback.only-skeleton"));
         }
-        List<String> uncounted = uncountedWork(code, skeletons);
+        List<String> uncounted = uncountedWork(code, new Skeletons(home));
         if (!uncounted.isEmpty()) {
             remarks.add(Text.of("feedback.not-counted", Text.list(uncounted), assignment.name()));
         }

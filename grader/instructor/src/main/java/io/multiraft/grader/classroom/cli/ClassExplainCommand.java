@@ -24,7 +24,7 @@ final class ClassExplainCommand extends Subcommand {
     @Override
     public Integer call() {
         ClassState state = options.state();
-        GradeTable table = state.completeTable();
+        GradeTable table = state.shown(state.completeTable());
         List<Row> rows = table.labs().stream()
                 .flatMap(lab -> table.named(who, lab).stream())
                 .distinct()

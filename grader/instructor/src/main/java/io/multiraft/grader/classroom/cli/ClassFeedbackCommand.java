@@ -69,7 +69,7 @@ final class ClassFeedbackCommand extends Subcommand {
         } else {
             results.change(
                     () -> state.recordAsReturned(table, onlyLab.map(List::of).orElse(table.labs())));
-            Jobs.forEach(table.rows(), jobs, row -> {
+            Jobs.forEach(state.shown(table).rows(), jobs, row -> {
                 Path file = folder.resolve(FileNames.portable(row.name()) + ".html");
                 files.write(file, newPage().of(row, onlyLab));
             });
@@ -84,8 +84,10 @@ final class ClassFeedbackCommand extends Subcommand {
                     "an archive holds one lab; choose it with --lab " + String.join(" or --lab ", table.labs()));
         }
         String chosen = lab == null ? table.labs().get(0) : lab;
-        FeedbackArchive archive =
-                new FeedbackArchive(semester.lab(Semester.assignmentOf(chosen)), chosen, table.rows());
+        FeedbackArchive archive = new FeedbackArchive(
+                semester.lab(Semester.assignmentOf(chosen)),
+                chosen,
+                state.shown(table).rows());
         if (Semester.isHunt(chosen)) {
             printLine("students hand in nothing for a hunt, so upload the archive to the assignment "
                     + Semester.assignmentOf(chosen));

@@ -20,6 +20,7 @@ import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.submission.Scope;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -152,6 +153,13 @@ final class ClassGradeCommand extends Subcommand {
             printLine("No download is named, so only the code that is stored in " + resultsPath + " is graded.");
             return;
         }
+        if (stored.labs().containsKey(lab)
+                && fitsItsWorksheet(stored.lab(lab)).orElse(false)
+                && !fitsItsWorksheet(preview.semester().lab(lab)).orElse(true)) {
+            throw new IllegalArgumentException(
+                    "Moodle has a worksheet for each assignment, and the roster is not that of " + lab
+                            + "; download the right one");
+        }
         List<Attempt> known =
                 stored.labs().containsKey(lab) ? stored.lab(lab).facts().attempts() : List.of();
         MisnamedUploads misnamed = new MisnamedUploads(contents, lab, Lists.transform(known, Attempt::origin));
@@ -162,6 +170,13 @@ final class ClassGradeCommand extends Subcommand {
         } else if (!acceptsOtherNames) {
             misnamed.requireRightDownload(submissions);
         }
+    }
+
+    private static Optional<Boolean> fitsItsWorksheet(GradedAssignment assignment) {
+        return assignment
+                .roster()
+                .filter(roster -> roster.worksheet().isPresent())
+                .flatMap(assignment::fitsWorksheet);
     }
 
     private void printAbsent(DownloadContents contents, GradeTable preview) {

@@ -64,8 +64,7 @@ final class ClassRegradeCommand extends Subcommand {
         SortedMap<String, byte[]> code = code(record, team);
         LabOptions chosen = gradingOptions.over(
                 record.options().with(choice.attempt().revisions().getLast().settings()));
-        ClassState.requireNoAddedPoints(
-                table, record.name(), row -> team.contains(row.choices().get(record.name())));
+
         Sandbox.Mode sandbox = state.sandboxFor(chosen, "");
         printLine("grading " + record.name() + " of "
                 + team.stream().map(Choice::submission).collect(Collectors.joining(" + ")) + " again");

@@ -1,36 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.MeetingKeys;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.MarkSheets;
+import io.multiraft.grader.classroom.table.ConsentNotes;
 import io.multiraft.grader.classroom.table.GradeRecord;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules;
-import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.classroom.table.Notes;
 import io.multiraft.grader.classroom.table.OpenGrades;
 import io.multiraft.grader.classroom.table.OutdatedWork;
+import io.multiraft.grader.classroom.table.PlatformGrades;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.run.Sandbox;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The grades of a results folder, and the record of those that were returned. */
@@ -115,22 +112,16 @@ final class ClassState {
         return new OutdatedWork(LabHome.path(), results, table);
     }
 
-    /** Consent is asked for once the new grade is known. Until then, the note about the open grade says what to do. */
     private List<String> heldNotes(GradeTable table) {
-        List<String> changes = table.changes(
-                standing -> standing.isHeld() && !standing.computed().isOpen());
-        List<String> notes =
-                new ArrayList<>(Lists.transform(changes, change -> "held, because it was returned: " + change));
-        if (!notes.isEmpty()) {
-            String words = record.equals(GradeRecord.USUAL)
-                    ? "table "
-                    : "table --rules " + ShellWords.quoted(rulesFile.toString()) + " ";
-            notes.add(
-                    "to accept these changes, run " + results.command(words + AcceptOption.NAME)
-                            + ", or name some with =ID,ID;"
-                            + " to reject one, leave its upload out with --assign FILE=nobody, or set the grade with a correction in percent");
-        }
-        return notes;
+        String words = record.equals(GradeRecord.USUAL)
+                ? "table "
+                : "table --rules " + ShellWords.quoted(rulesFile.toString()) + " ";
+        return ConsentNotes.of(table, results.command(words + AcceptOption.NAME));
+    }
+
+    /** {@code table} as people should see it: with what the platform has, where that differs. */
+    GradeTable shown(GradeTable table) {
+        return PlatformGrades.shownIn(table, rules);
     }
 
     /** Records the grades of {@code columns}, which are about to be written to a file. Use it within {@link ResultFolder#update}. */
@@ -139,46 +130,24 @@ final class ClassState {
     }
 
     /**
-     * Lets the held grades of {@code labs} change, as far as {@code option} says. Use it within {@link ResultFolder#update}.
-     *
-     * @throws IllegalArgumentException if a correction has added points to a result that would be replaced
+     * Accepts the proposed changes of {@code labs}, as far as {@code option} says. A change beneath a correction that adds points is
+     * accepted only by name. Use it within {@link ResultFolder#update}.
      */
     void accept(AcceptOption option, Semester semester, List<String> labs, Consumer<String> lines) {
         if (!option.isUsed()) {
             return;
         }
         GradeTable table = table(semester);
-        Map<String, Predicate<Row>> accepted = new LinkedHashMap<>();
+        labs.forEach(lab -> option.namedIn(table, lab)); // a wrong name must change nothing
         for (String lab : labs) {
-            accepted.put(
-                    lab,
-                    option.acceptedIn(table, lab).and(row -> row.standing(lab).isHeld()));
-            requireNoAddedPoints(
-                    table, lab, accepted.get(lab).and(row -> row.standing(lab).replacesCorrectedResult()));
+            Predicate<Row> isAccepted = option.acceptedIn(table, lab)
+                    .and(row -> row.standing(lab).proposal().isPresent())
+                    .and(option.namedIn(table, lab).or(row -> !row.standing(lab).replacesCorrectedResult()));
+            table.rows().stream().filter(isAccepted).forEach(row -> lines.accept("accepted: " + row.proposalIn(lab)));
+            record.accept(table, lab, isAccepted);
         }
-        accepted.forEach((lab, isAccepted) -> {
-            table.rows().stream().filter(isAccepted).forEach(row -> lines.accept("accepted: " + row.changeIn(lab)));
-            record.write(table, lab, isAccepted);
-        });
         GradeTable after = table(semester);
         labs.forEach(lab -> updateCopies(after, lab));
-    }
-
-    /** Stops a command that would replace the results of the rows {@code replaced} beneath a correction that adds points. */
-    static void requireNoAddedPoints(GradeTable table, String lab, Predicate<Row> replaced) {
-        Function<LabGrade, String> percent = grade -> grade.percent()
-                .map(" (percent = %s keeps today's grade)"::formatted)
-                .orElse("");
-        List<String> corrected = table.rows().stream()
-                .filter(row -> row.grade(lab).hasAddedPoints() && replaced.test(row))
-                .map(row -> row.who() + " in " + lab + percent.apply(row.grade(lab)))
-                .toList();
-        if (!corrected.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "no grade was changed, because a correction in points was meant for the result that would be replaced; in "
-                            + ResultFolder.RULES + ", remove it, or set the grade in percent instead: "
-                            + String.join("; ", corrected));
-        }
     }
 
     /**
@@ -188,8 +157,12 @@ final class ClassState {
     GradeTable beforeChange(Semester semester, Collection<String> labs) {
         GradeTable table = table(semester);
         semester.labs().forEach((name, lab) -> {
-            boolean isUnrecorded = !lab.facts().choosesBest() && !record.has(lab);
-            record.add(table, name, row -> isUnrecorded || row.grade(name).hasAddedPoints());
+            boolean isOld = !lab.facts().separatesLateWork();
+            record.add(
+                    table,
+                    name,
+                    row -> (isOld && !row.standing(name).wasReturned())
+                            || row.grade(name).hasAddedPoints());
             if (labs.contains(name) && Files.exists(lab.store().huntFolder())) {
                 lab.marks().ifReadable(table.names()).ifPresent(marks -> remember(lab, marks, table));
             }
@@ -222,7 +195,9 @@ final class ClassState {
             labs.forEach(lab -> updateCopies(table, lab));
             printChanges(table);
             table.labs().stream()
-                    .filter(lab -> labs.contains(lab) || table.holdsGradeIn(List.of(lab)))
+                    .filter(lab -> labs.contains(lab)
+                            || table.holdsGradeIn(List.of(lab))
+                            || !semester.lab(lab).repositories().isEmpty())
                     .forEach(lab -> OpenGrades.notes(lab, table.rows()).forEach(notices));
             heldNotes(table).forEach(notices);
             OutdatedWork outdated = outdated(table);

@@ -8,6 +8,7 @@ import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.Gradebook;
 import io.multiraft.grader.classroom.table.GradebookRequest;
 import io.multiraft.grader.classroom.table.HtmlTable;
+import io.multiraft.grader.classroom.table.PlatformGrades;
 import io.multiraft.grader.classroom.table.TextTable;
 import io.multiraft.grader.classroom.table.XlsxTable;
 import io.multiraft.grader.launcher.ExitCode;
@@ -80,10 +81,14 @@ final class ClassTableCommand extends Subcommand {
     }
 
     private void print(ClassState state, GradeTable table, List<String> choices, List<String> notes) {
-        TextTable.lines(table).forEach(this::printLine);
-        if (!choices.isEmpty() || !table.changes(standing -> !standing.isHeld()).isEmpty()) {
+        TextTable.lines(state.shown(table)).forEach(this::printLine);
+        List<String> maxima = gradebook == null ? PlatformGrades.otherMaxima(table) : List.of();
+        if (!choices.isEmpty()
+                || !maxima.isEmpty()
+                || !table.changes(standing -> !standing.isHeld()).isEmpty()) {
             printLine("");
         }
+        maxima.forEach(this::printLine);
         state.printChanges(table);
         choices.forEach(this::printLine);
         out().flush();
@@ -109,7 +114,7 @@ final class ClassTableCommand extends Subcommand {
         if (gradebook != null) {
             GradebookRequest request =
                     new GradebookRequest(lab, column, outOf, export, accepted.namedIn(table, assignment));
-            Gradebook book = new Gradebook(table, request);
+            Gradebook book = new Gradebook(table, state.rules(), request);
             String text = book.csv();
             book.notes().details().forEach(detail -> choices.add(detail.text()));
             notes.addAll(book.notes().decisions());
@@ -127,13 +132,13 @@ final class ClassTableCommand extends Subcommand {
             state.recordAsReturned(table, table.labs());
         }
         if (csv != null) {
-            files.write(csv, TextTable.csv(table));
+            files.write(csv, TextTable.csv(state.shown(table)));
         }
         if (html != null) {
-            files.write(html, HtmlTable.page(table));
+            files.write(html, HtmlTable.page(state.shown(table)));
         }
         if (xlsx != null) {
-            files.write(xlsx, XlsxTable.of(table));
+            files.write(xlsx, XlsxTable.of(state.shown(table)));
         }
     }
 

@@ -4,14 +4,13 @@ package io.multiraft.grader.classroom.cli;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.multiraft.grader.classroom.AssignmentFacts;
-import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeGrader;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.Registration;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
-import io.multiraft.grader.classroom.SubmissionResult.Settings;
+import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.AssignedFiles;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.DownloadContents;
@@ -19,6 +18,7 @@ import io.multiraft.grader.classroom.download.UploadReader;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.PlatformGrades;
 import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.submission.Scope;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Adds a download, a roster and settings to the facts of one assignment: all of them, or nothing. It decides no grade.
@@ -67,17 +67,30 @@ record DownloadImport(Request request, Optional<Roster> roster, ClassState state
             DownloadImport checkouts = with(
                     assignment.roster().isEmpty()
                             ? DownloadContents.byFileNames(download, assignment.files(), reader)
-                            : readByRoster(download, assignment.facts(), reader));
-            return state.rules().deadlines().containsKey(lab()) ? checkouts.withCandidateCommits(stored) : checkouts;
+                            : readByRoster(download, assignment.facts(), stored, reader));
+            boolean choosesCommits = Stream.of(
+                            state.rules().deadlines(),
+                            state.rules().extensions(),
+                            state.rules().attempts())
+                    .anyMatch(byLab -> byLab.containsKey(lab()));
+            return choosesCommits ? checkouts.withCandidateCommits(stored) : checkouts;
         }
     }
 
-    private DownloadContents readByRoster(Download download, AssignmentFacts facts, UploadReader reader) {
+    private DownloadContents readByRoster(
+            Download download, AssignmentFacts facts, Semester stored, UploadReader reader) {
         StudentIndex index = new StudentIndex(facts.roster());
         Map<String, String> storedFiles = new HashMap<>();
         facts.attempts().forEach(attempt -> storedFiles.putAll(attempt.origin().files()));
-        AssignedFiles owners =
-                new AssignedFiles(facts.assignments(), request.rosterOptions().assigned(index), storedFiles);
+        List<AssignedFile> ofTerm = stored.labs().values().stream()
+                .flatMap(each -> each.facts().assignments().stream())
+                .toList();
+        AssignedFiles owners = new AssignedFiles(
+                facts.assignments(),
+                request.rosterOptions().assigned(index),
+                storedFiles,
+                stored.repositories(),
+                ofTerm);
         return DownloadContents.byRoster(download, index, owners, reader);
     }
 
@@ -114,8 +127,8 @@ record DownloadImport(Request request, Optional<Roster> roster, ClassState state
                     + "; leave these options out to keep this, or add --change-settings to grade everybody again; "
                     + NEW_CLASS);
         }
-        return semester.with(new Registration(assignment, contents, options, request.grader(), request.scope())
-                .result(downloadMillis, request.changesSettings() || !differences.isEmpty()));
+        return new Registration(assignment, contents, options, request.grader(), request.scope())
+                .result(semester, downloadMillis, request.changesSettings() || !differences.isEmpty());
     }
 
     /** An archive is as old as its file. A folder may have been updated in place just now. */
@@ -134,14 +147,6 @@ record DownloadImport(Request request, Optional<Roster> roster, ClassState state
         Semester semester = appliedTo(stored);
         GradeTable before = state.beforeChange(stored, List.of(lab));
         GradedAssignment assignment = semester.lab(lab);
-        if (request.changesSettings() && stored.labs().containsKey(lab)) {
-            Settings today = assignment.options().settings(request.grader().version());
-            Predicate<Choice> isReplaced = choice -> choice.result()
-                    .filter(result -> result.wouldBeReplacedBy(today))
-                    .isPresent();
-            ClassState.requireNoAddedPoints(
-                    before, lab, row -> row.choice(lab).filter(isReplaced).isPresent());
-        }
         results.createFolderOf(lab);
         List<Path> inputs = new ArrayList<>(request.rosterOptions().files());
         Optional.ofNullable(request.download()).ifPresent(inputs::add);
@@ -153,23 +158,38 @@ record DownloadImport(Request request, Optional<Roster> roster, ClassState state
         assignment.store().addGrader(request.grader());
         semester.roster().ifPresent(results::writeRoster);
         results.writeOrder(semester);
-        if (!isRepetition(before, assignment)) {
-            results.write(assignment);
+        GradeTable after = state.table(semester);
+        if (!isRepetition(before, after)) {
+            results.writeRepositories(semester);
+            semester.labs().values().stream()
+                    .filter(each -> each.name().equals(lab)
+                            || !each.facts().equals(stored.lab(each.name()).facts()))
+                    .forEach(results::write);
         }
-        state.updateCopies(state.table(semester), lab);
+        if (!request.rosterOptions().files().isEmpty()) {
+            PlatformGrades.observe(after, roster.orElseThrow(), lab);
+        }
+        state.updateCopies(after, lab);
     }
 
-    /** Whether only the time of the download is new, and no student without an upload waits for it. */
-    private boolean isRepetition(GradeTable before, GradedAssignment now) {
+    /** Whether only the time of the download is new, and no grade has waited for it. */
+    private boolean isRepetition(GradeTable before, GradeTable after) {
         String lab = lab();
-        GradedAssignment old = before.semester().labs().get(lab);
-        if (old == null || !old.submissions().equals(now.submissions())) {
+        Semester stored = before.semester();
+        GradedAssignment old = stored.labs().get(lab);
+        if (old == null || !old.submissions().equals(after.semester().lab(lab).submissions())) {
             return false;
         }
-        Semester withOldTime = appliedTo(before.semester(), /* downloadMillis= */ 0);
+        Semester withOldTime = appliedTo(stored, /* downloadMillis= */ 0);
         return old.facts().equals(withOldTime.lab(lab).facts())
-                && before.rows().stream()
-                        .filter(row -> row.grade(lab).isOpen())
-                        .allMatch(row -> row.choice(lab).isPresent());
+                && stored.repositories().equals(withOldTime.repositories())
+                && doubtsIn(before).equals(doubtsIn(after));
+    }
+
+    private static List<String> doubtsIn(GradeTable table) {
+        return table.rows().stream()
+                .flatMap(row -> row.standings().values().stream())
+                .map(standing -> standing.computed().doubts().toString())
+                .toList();
     }
 }

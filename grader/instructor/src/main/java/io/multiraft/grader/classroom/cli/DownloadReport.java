@@ -120,9 +120,13 @@ final class DownloadReport {
 
     private static boolean isIn(DownloadContents.Group group, Choice choice) {
         String code = choice.attempt().code();
-        return group.attempts().stream()
-                .anyMatch(handIn -> Objects.equals(
-                        code, handIn.code() == null ? null : handIn.code().hash()));
+        boolean isOfItsRepository = choice.lab().isFromRepository(choice.upload())
+                && group.uploads().contains(choice.upload().file());
+        return isOfItsRepository
+                || group.attempts().stream()
+                        .anyMatch(handIn -> Objects.equals(
+                                code,
+                                handIn.code() == null ? null : handIn.code().hash()));
     }
 
     private static String files(DownloadContents.Group group, Choice choice) {

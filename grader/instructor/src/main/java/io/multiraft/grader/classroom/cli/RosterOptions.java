@@ -197,7 +197,8 @@ final class RosterOptions extends CommandOutput {
                 roster.withFormerMembers(lab.roster().orElse(roster), uploaders).including(today);
         AssignmentFacts facts =
                 lab.facts().with(own, !files.isEmpty() || lab.facts().ownsRoster());
-        return new Semester(Optional.of(today), semester.labs(), semester.order()).with(lab.with(facts));
+        return new Semester(Optional.of(today), semester.labs(), semester.order(), semester.repositories())
+                .with(lab.with(facts));
     }
 
     private static String describe(Roster roster) {

@@ -19,6 +19,8 @@ public final class AssignedFiles {
     private final SequencedSet<AssignedFile> decided = new LinkedHashSet<>();
     private final Map<String, String> requested;
     private final Map<String, String> storedFiles;
+    private final Repositories repositories;
+    private final List<AssignedFile> ofTerm;
     private final SetMultimap<String, String> found = TreeMultimap.create();
 
     /**
@@ -26,8 +28,16 @@ public final class AssignedFiles {
      *
      * @param requested the owners from the command line, by the path or name of a file
      * @param storedFiles the fingerprints of the files of earlier downloads, by their paths
+     * @param ofTerm the decisions in all assignments
      */
-    public AssignedFiles(List<AssignedFile> stored, Map<String, String> requested, Map<String, String> storedFiles) {
+    public AssignedFiles(
+            List<AssignedFile> stored,
+            Map<String, String> requested,
+            Map<String, String> storedFiles,
+            Repositories repositories,
+            List<AssignedFile> ofTerm) {
+        this.repositories = repositories;
+        this.ofTerm = ofTerm;
         this.storedFiles = storedFiles;
         this.stored = stored;
         this.requested = requested;
@@ -44,8 +54,27 @@ public final class AssignedFiles {
         String file = requested.containsKey(name) ? name : name.substring(name.lastIndexOf('/') + 1);
         if (requested.containsKey(file)) {
             found.put(file, name);
-            decided.add(new AssignedFile(reader.download(), name, reader.fingerprint(upload), requested.get(file)));
+            String fingerprint =
+                    reader.repositoryIn(upload).isPresent() ? AssignedFile.ANY_COMMIT : reader.fingerprint(upload);
+            decided.add(new AssignedFile(reader.download(), name, fingerprint, requested.get(file)));
+            return Optional.of(requested.get(file));
         }
+        Optional<String> own = decisionOn(upload, reader);
+        return own.filter(DownloadContents.NOBODY::equals)
+                .or(() -> repositories.ownerOf(upload, reader))
+                .or(() -> own)
+                .or(() -> Optional.of(DownloadContents.NOBODY).filter(_ -> isNobodysRepository(upload, reader)));
+    }
+
+    /** A repository that is named after a student is left out only for one assignment, and any other one for the term. */
+    private boolean isNobodysRepository(Upload upload, UploadReader reader) {
+        return !upload.match().mentionsAnybody()
+                && ofTerm.stream()
+                        .filter(each -> AssignedFile.ANY_COMMIT.equals(each.fingerprint()))
+                        .anyMatch(each -> each.who().equals(DownloadContents.NOBODY) && each.appliesTo(upload, reader));
+    }
+
+    private Optional<String> decisionOn(Upload upload, UploadReader reader) {
         List<AssignedFile> newestFirst = Stream.concat(decided.reversed().stream(), stored.reversed().stream())
                 .filter(each -> each.appliesTo(upload, reader))
                 .toList();

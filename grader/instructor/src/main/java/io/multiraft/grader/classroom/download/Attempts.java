@@ -144,11 +144,21 @@ final class Attempts {
                 .filter(batch -> batch.last().isLooseFile()
                         || batch.code().answers().size() == batch.code().files().size())
                 .forEach(used::add);
-        if (!used.contains(last) || used.stream().map(Batch::code).noneMatch(scope::accepts)) {
-            Throwable failure = last.code() == null ? last.content().failure() : scope.rejection();
+        boolean isHandedOut = history.commit() != null && last.code() != null && scope.isHandedOut(last.code());
+        if (isHandedOut
+                || !used.contains(last)
+                || used.stream().map(Batch::code).noneMatch(scope::accepts)) {
+            Throwable failure = isHandedOut
+                    ? RejectedSubmissionException.handedOut()
+                    : last.code() == null ? last.content().failure() : scope.rejection();
             List<Batch> alone = List.of(last);
             return new HandIn(
-                    origin(alone, history), arrival(alone, List.of()), null, failure, namedFor, history.repository());
+                    origin(alone, history),
+                    arrival(alone, isHandedOut ? history.remarks() : List.of()),
+                    null,
+                    failure,
+                    namedFor,
+                    history.repository());
         }
         List<Batch> parts = batches.stream().filter(used::contains).toList();
         parts.forEach(part -> files.putAll(part.code().answers()));
@@ -165,15 +175,9 @@ final class Attempts {
         return new HandIn(origin(parts, history), arrival(parts, remarks), code, null, namedFor, history.repository());
     }
 
-    /** Students can set the date of a commit, so the history counts only where no platform says anything. */
     private History historyOf(Batch batch) {
-        Label label = Label.inPath(batch.last().name());
-        boolean isFromPlatform = label.platform() != Label.Platform.OTHER
-                || batch.last().label().time() != null
-                || batch.last().label().isLate();
         try {
-            GitClone clone =
-                    isFromPlatform ? null : GitClone.in(batch.last().path()).orElse(null);
+            GitClone clone = batch.last().history().orElse(null);
             if (clone == null || batch.code() == null) {
                 return new History(clone, clone == null ? null : clone.checkedOut(), List.of());
             }

@@ -10,6 +10,7 @@ import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -33,25 +34,38 @@ public record HandIn(
         if (history == null) {
             return Stream.of(this);
         }
-        HandIn last = history.isOnOtherBranch() ? at(history.commits().getLast(), scope) : this;
-        Stream<HandIn> others = history.commits().stream()
-                .filter(wanted.get(arrival.file())::contains)
+        HandIn last = history.isOnOtherBranch() ? at(history.graph().sourceOf(history.head()), scope) : this;
+        Stream<HandIn> others = wanted.get(arrival.file()).stream()
                 .filter(commit -> !commit.equals(Commit.CUT_OFF) && !commit.equals(last.origin.commit()))
-                .map(commit -> at(commit, scope));
+                .sorted(Comparator.comparing(Commit::time).thenComparing(Commit::id))
+                .map(commit -> at(commit, scope))
+                // another clone may still have a commit that this one lacks
+                .filter(read -> !read.isUnreadable()
+                        || history.graph().has(read.origin.commit().id()));
         return Stream.concat(others, Stream.of(last));
+    }
+
+    private boolean isUnreadable() {
+        return failure instanceof RejectedSubmissionException rejected
+                && rejected.reason() == RejectedSubmissionException.Reason.UNREADABLE;
     }
 
     /** The attempt that is one {@code commit} of the {@link #history}. */
     private HandIn at(Commit commit, Scope scope) {
         StudentCode found = null;
-        RejectedSubmissionException rejection;
+        RejectedSubmissionException rejection = null;
         List<Text> remarks = new ArrayList<>(history.remarks());
         try {
             StudentCode committed = history.codeIn(commit, scope);
-            found = scope.accepts(committed) ? committed : null;
-            rejection = found == null ? scope.rejection() : null;
-            remarks.addAll(committed.remarks());
-            remarks.addAll(scope.remarks(committed));
+            if (!scope.accepts(committed)) {
+                rejection = scope.rejection();
+            } else if (scope.isHandedOut(committed)) {
+                rejection = RejectedSubmissionException.handedOut();
+            } else {
+                found = committed;
+                remarks.addAll(committed.remarks());
+                remarks.addAll(scope.remarks(committed));
+            }
         } catch (RejectedSubmissionException e) {
             rejection = e;
         }

@@ -42,6 +42,14 @@ public record Origin(
         INSTRUCTOR
     }
 
+    /** The student or team that the instructor has named as the owner; null if there is none. */
+    public String namedOwner() {
+        if (ownership != Ownership.INSTRUCTOR || owners.isEmpty()) {
+            return null;
+        }
+        return team == null ? owners.get(0) : team;
+    }
+
     /** The same origin with other owners. */
     public Origin ownedBy(Ownership newOwnership, List<String> newOwners) {
         return new Origin(

@@ -2,7 +2,9 @@
 package io.multiraft.grader.classroom.download;
 
 import io.multiraft.grader.classroom.roster.Match;
+import io.multiraft.grader.submission.GitClone;
 import io.multiraft.grader.submission.Links;
+import io.multiraft.grader.submission.RejectedSubmissionException;
 import io.multiraft.grader.submission.Submission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,6 +62,13 @@ record Upload(Path path, String name, Label label, Match match, boolean isAssign
                 || Files.isSymbolicLink(path)
                 || Submission.isArchive(name)
                 || (!path.getFileName().toString().contains(".") && Files.isRegularFile(path));
+    }
+
+    /** Its Git history. Students can set the date of a commit, so it counts only where no platform says anything. */
+    Optional<GitClone> history() throws RejectedSubmissionException {
+        boolean isFromPlatform =
+                Label.inPath(name).platform() != Label.Platform.OTHER || label.time() != null || label.isLate();
+        return isFromPlatform ? Optional.empty() : GitClone.in(path);
     }
 
     boolean isLink() {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads the code in the uploads of one download, each of them once. Several threads may use it. */
@@ -71,5 +72,16 @@ public final class UploadReader {
         return code != null
                 ? code.hash()
                 : Long.toString(upload.isFolder() ? 0 : upload.path().toFile().length());
+    }
+
+    /** The repository that {@code upload} is; empty if it has no history that can be read. */
+    Optional<Repository> repositoryIn(Upload upload) {
+        try {
+            return upload.history()
+                    .map(clone -> Repository.of(
+                            upload.name(), download, clone, scope.assignment().name(), null, 0));
+        } catch (RejectedSubmissionException e) {
+            return Optional.empty(); // its attempt has a remark about this
+        }
     }
 }

@@ -8,9 +8,11 @@ import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
+import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.text.Quantity;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
@@ -19,8 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
-/** Computes the grades of one assignment from its facts and the rules. It knows nothing of what was returned. */
+/** Computes the grades of one assignment from its facts and the rules. Of what was returned, it knows only to which late commits the instructor has consented. */
 final class AssignmentCalculation {
     private final GradedAssignment lab;
     private final ClassMembers members;
@@ -28,6 +31,9 @@ final class AssignmentCalculation {
     private final Notes notes;
     private final Lateness lateness;
     private final OpenGrades open;
+    private final Deadlines deadlines;
+    private final CandidateSearch search;
+    private final Map<String, CandidateSearch.Found> found = new HashMap<>();
     private final Map<String, Candidates> candidates = new LinkedHashMap<>();
     private final List<SubmissionResult> results = new ArrayList<>();
     private final PossiblePoints possible;
@@ -36,18 +42,23 @@ final class AssignmentCalculation {
 
     /** {@code left} has the free days that the earlier assignments have left to each row. */
     AssignmentCalculation(
-            GradedAssignment lab, GradingRules rules, ClassMembers members, Map<String, FreeDays> left, Notes notes) {
+            Semester semester,
+            GradedAssignment lab,
+            GradingRules rules,
+            ClassMembers members,
+            Map<String, FreeDays> left,
+            GradeRecord.Entries returned,
+            Notes notes) {
         this.lab = lab;
         this.members = members;
         this.freeDays = Map.copyOf(left);
         this.notes = notes;
-        Deadlines deadlines = new Deadlines(lab, rules, members);
+        deadlines = new Deadlines(lab, rules, members);
         lateness = new Lateness(lab, rules, deadlines, members, notes);
-        open = new OpenGrades(lab, members, deadlines);
+        open = new OpenGrades(semester, lab, members, deadlines);
+        search = new CandidateSearch(lab, rules, members, deadlines, lateness);
         for (String key : members.keys()) {
-            members.submission(key, lab.name())
-                    .map(name -> new Candidates(key, Choice.allOf(lab, name), lateness, open, rules, left.get(key)))
-                    .ifPresent(own -> candidates.put(key, own));
+            members.submission(key, lab.name()).ifPresent(name -> addCandidates(key, name, returned));
         }
         candidates.values().forEach(each -> each.choice().result().ifPresent(results::add));
         possible = new PossiblePoints(
@@ -69,14 +80,41 @@ final class AssignmentCalculation {
                             + " to grade all alike, run " + lab.commandToGradeAgain());
         }
         corrections = members.corrections(lab.name(), rules);
-        addExcused(rules);
+        addExcused(semester, rules);
+        if (!lateness.countsBest()
+                && lab.facts().choosesBest()
+                && !rules.countsBest().containsKey(lab.name())) {
+            noteLastAttempts();
+        }
     }
 
-    private void addExcused(GradingRules rules) {
-        LabGrade onPlatform = LabGrade.withoutResult(
-                Remark.of(Text.of("feedback.excused-by-platform")), possible, LabGrade.State.EXCUSED);
-        Map<String, String> cells = lab.roster()
-                .flatMap(own -> GradeColumn.ofLab(lab.name(), own).map(column -> column.gradesIn(own)))
+    private void addCandidates(String key, String submission, GradeRecord.Entries returned) {
+        Predicate<Choice> wasReturned = choice -> returned.hasCode(key, choice.upload());
+        CandidateSearch.Found own = search.of(key, submission, wasReturned);
+        found.put(key, own);
+        candidates.put(
+                key,
+                new Candidates(key, own, lateness, open, wasReturned.or(_ -> own.name() != null), freeDays.get(key)));
+    }
+
+    /** The grades of release 3.0.0 stay until the assignment is graded again, which lists those that change. */
+    private void noteLastAttempts() {
+        List<String> keys = candidates.keySet().stream()
+                .filter(key -> found.get(key).candidates().size() > 1)
+                .toList();
+        if (!keys.isEmpty()) {
+            notes.toDecide(lab.name() + ": release 3.0.0 has let the last attempt of " + Notes.some(keys)
+                    + " count, although work that was in time may be better; to compare them, grade the download of "
+                    + lab.name() + " again");
+        }
+    }
+
+    private void addExcused(Semester semester, GradingRules rules) {
+        LabGrade onPlatform = LabGrade.excusedOnPlatform(possible);
+        Map<String, String> cells = PlatformColumn.read(semester, lab.name())
+                .<Map<String, String>>map(PlatformColumn::cells)
+                .or(() -> lab.roster()
+                        .flatMap(own -> GradeColumn.ofLab(lab.name(), own).map(column -> column.gradesIn(own))))
                 .orElse(Map.of());
         Maps.filterValues(cells, LabGrade.EXCUSED::equalsIgnoreCase).forEach((key, _) -> excused.put(key, onPlatform));
         members.byRow("excused", lab.name(), rules.excused())
@@ -108,29 +146,90 @@ final class AssignmentCalculation {
     /** Call this once for each row. */
     Standing of(String key) {
         List<Correction> entries = corrections.get(key);
-        Candidates.Outcome outcome = beforeCorrections(key, entries);
-        LabGrade grade = outcome.grade().settled(excused.containsKey(key) ? List.of() : entries, outcome.doubts());
         Candidates own = candidates.get(key);
-        Choice choice = own == null ? null : own.choice();
-        ReturnedGrade entry =
-                grade.isOpen() ? null : ReturnedGrade.of(outcome.grade(), grade, choice, outcome.freeDays());
-        return new Standing(grade, choice, own == null ? List.of() : own.toGrade(), outcome.left(), entry, null, true);
-    }
-
-    private Candidates.Outcome beforeCorrections(String key, List<Correction> entries) {
         if (excused.containsKey(key)) {
-            lateness.skip(key, "the student is excused");
+            skip(key, "the student is excused");
             entries.forEach(entry -> notes.toExplain(
                     key, lab.name() + ": the correction has no effect, because the student is excused"));
-            return new Candidates.Outcome(excused.get(key), List.of(), 0, freeDays.get(key));
-        } else if (!candidates.containsKey(key)) {
-            lateness.skip(key, "there is no result");
+            return standing(
+                    key, own, new Candidates.Outcome(excused.get(key), List.of(), 0, freeDays.get(key)), List.of());
+        } else if (own == null) {
+            skip(key, "there is no result");
             List<Doubt> doubts = members.isStranger(key) ? List.of() : open.withoutUpload(key);
-            return new Candidates.Outcome(withoutUpload(doubts.isEmpty()), doubts, 0, freeDays.get(key));
+            return standing(
+                    key,
+                    null,
+                    new Candidates.Outcome(withoutUpload(doubts.isEmpty()), doubts, 0, freeDays.get(key)),
+                    entries);
         }
-        Candidates own = candidates.get(key);
         lateness.explainExtension(key, own.choice());
-        return own.deductFrom(graded(own.choice(), key), entries.stream().anyMatch(Correction::setsGrade));
+        Standing standing = standing(key, own, beforeCorrections(key, own), entries);
+
+        return own.lacksConsent() && !standing.computed().hasPercentage() ? withOffer(key, standing) : standing;
+    }
+
+    private void skip(String key, String reason) {
+        lateness.skip(key, reason);
+        if (search.hasEntry(key)) {
+            notes.toExplain(
+                    key, "[attempts." + lab.name() + "]: the entry for " + key + " has no effect, because " + reason);
+        }
+    }
+
+    /** Adds the grade that the instructor's consent to late commits would give, if it is better, or may be. */
+    private Standing withOffer(String key, Standing standing) {
+        Candidates all = new Candidates(key, found.get(key), lateness, open, _ -> true, freeDays.get(key));
+        Standing offer = standing(key, all, beforeCorrections(key, all), corrections.get(key));
+        boolean mayBeBetter = offer.computed().isOpen()
+                || (standing.computed().isFinal()
+                        && offer.computed().fractionOfMax()
+                                > standing.computed().fractionOfMax());
+        return mayBeBetter ? standing.offering(offer) : standing;
+    }
+
+    private Standing standing(String key, Candidates own, Candidates.Outcome outcome, List<Correction> entries) {
+        LabGrade grade = outcome.grade().settled(entries, outcome.doubts());
+        Choice choice = own == null ? null : own.choice();
+        String name = own == null ? null : found.get(key).name();
+        ReturnedGrade entry =
+                grade.isOpen() ? null : ReturnedGrade.of(outcome.grade(), grade, choice, outcome.freeDays(), name);
+        return new Standing(
+                grade,
+                choice,
+                own == null ? List.of() : own.toGrade(),
+                outcome.left(),
+                entry,
+                null,
+                !couldBeBackdated(choice),
+                null);
+    }
+
+    /** Students can set the date of a commit. One that claims to be in time should have been there when the grade was returned. */
+    private boolean couldBeBackdated(Choice choice) {
+        Commit commit = choice == null ? null : choice.upload().origin().commit();
+        return commit != null
+                && lab.isFromRepository(choice.upload())
+                && deadlines
+                        .ofClass()
+                        .filter(deadline -> deadlines.daysAfter(deadline, commit.time()) == 0)
+                        .isPresent();
+    }
+
+    private Candidates.Outcome beforeCorrections(String key, Candidates own) {
+        LabGrade graded = graded(own.choice(), key);
+        String name = found.get(key).name();
+        List<Doubt> doubts = new ArrayList<>(found.get(key).doubt().stream().toList());
+        if (name != null) {
+            graded = graded.with(Text.of("feedback.named-attempt", name));
+        } else if (lab.facts().separatesLateWork() && canBeImproved(graded)) {
+            open.beforeDeadline(key, own.choice().submission()).ifPresent(doubts::add);
+        }
+        return own.deductFrom(graded, doubts, corrections.get(key).stream().anyMatch(Correction::setsGrade));
+    }
+
+    private static boolean canBeImproved(LabGrade grade) {
+        return grade.result() != null
+                && grade.points() < Math.max(1, grade.max() + grade.possible().bonus());
     }
 
     /** The points that the tests have given to the attempt that counts. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +33,12 @@ final class Candidates {
 
     /** {@code percentKept} is an upper bound if the delay is unknown. */
     private record Candidate(
-            Choice choice, Delay delay, double percentKept, Optional<Doubt> aboutCode, List<Doubt> doubts) {
+            Choice choice,
+            Delay delay,
+            LateRule rule,
+            double percentKept,
+            Optional<Doubt> aboutCode,
+            List<Doubt> doubts) {
         /** The points after deductions, times 100. Unknown code may earn {@code allPoints}. */
         double bound(long allPoints) {
             return percentKept
@@ -42,33 +48,43 @@ final class Candidates {
         }
     }
 
-    private final LateRule rule;
     private final FreeDays available;
     private final Candidate counting;
     private final Choice choice;
 
+    private final List<Candidate> all = new ArrayList<>();
+
     /** The one that counts and all that could still replace it, the most promising first. */
     private final List<Candidate> contenders = new ArrayList<>();
 
-    /** Where the last attempt counts instead of the best, it is the last candidate that can earn any points. */
+    /**
+     * Where the last attempt counts instead of the best, it is the last candidate that can earn any points.
+     *
+     * @param isAccepted whether a late commit counts although no rule says what it costs
+     */
     Candidates(
             String key,
-            List<Choice> attempts,
+            CandidateSearch.Found found,
             Lateness lateness,
             OpenGrades open,
-            GradingRules rules,
+            Predicate<Choice> isAccepted,
             FreeDays available) {
-        GradedAssignment lab = attempts.get(0).lab();
-        boolean countsBest =
-                rules.countsBest().getOrDefault(lab.name(), lab.facts().choosesBest());
-        rule = rules.late();
         this.available = available;
-        List<Candidate> all = new ArrayList<>();
-        lateness.candidates(key, attempts).forEach((each, delay) -> all.add(candidate(key, each, delay, open)));
+        List<Choice> attempts = found.attempts();
+        lateness.delays(key, found.candidates()).forEach((each, delay) -> {
+            LateRule rule = lateness.ruleFor(key, each);
+            all.add(
+                    rule == LateRule.WITHOUT_CONSENT && isAccepted.test(each)
+                            ? candidate(key, each, Delay.of(delay.days(), delay.remark()), LateRule.NONE, open)
+                            : candidate(key, each, delay, rule, open));
+        });
         List<Candidate> viable =
-                all.stream().filter(each -> each.percentKept() > 0).toList();
-        Candidate last = Iterables.getLast(viable, all.getLast());
-        contenders.addAll(countsBest && viable.size() > 1 ? contendersAmong(viable, lab) : List.of(last));
+                withWork(all.stream().filter(each -> each.percentKept() > 0).toList());
+        Candidate last = viable.isEmpty() ? withoutPoints() : viable.getLast();
+        contenders.addAll(
+                lateness.countsBest() && viable.size() > 1
+                        ? contendersAmong(viable, last.choice().lab())
+                        : List.of(last));
         counting = contenders.get(0);
         String code = counting.choice().upload().code();
         List<Choice> outscored = viable.stream()
@@ -81,13 +97,31 @@ final class Candidates {
                 .beside(attempts.subList(attempts.indexOf(last.choice()) + 1, attempts.size()), outscored);
     }
 
-    private Candidate candidate(String key, Choice each, Delay delay, OpenGrades open) {
+    /** The code that was handed out is no attempt, so it stands for the grade only if there is nothing else. */
+    private static List<Candidate> withWork(List<Candidate> viable) {
+        List<Candidate> attempts = viable.stream()
+                .filter(each -> !each.choice().upload().lacksWork())
+                .toList();
+        return attempts.isEmpty() ? viable.stream().limit(1).toList() : attempts;
+    }
+
+    /** If all candidates are too late, any of them gives the same grade, so no further commit has to be read. */
+    private Candidate withoutPoints() {
+        return Iterables.getLast(
+                Iterables.filter(
+                        all,
+                        each -> each.choice().upload().origin().commit() == null
+                                || !each.choice().upload().isUnread()),
+                all.getLast());
+    }
+
+    private Candidate candidate(String key, Choice each, Delay delay, LateRule rule, OpenGrades open) {
         Optional<Doubt> aboutCode = open.aboutCode(each);
         List<Doubt> doubts = Stream.of(aboutCode.stream(), open.aboutUpload(key, each).stream(), delay.doubt().stream())
                 .flatMap(Function.identity())
                 .toList();
         double kept = delay.doubt().isPresent() ? 100 : rule.percentKept(delay.days(), available.atMost());
-        return new Candidate(each, delay, kept, aboutCode, doubts);
+        return new Candidate(each, delay, rule, kept, aboutCode, doubts);
     }
 
     /** The best candidate that is known, and then the others that could earn more, or the same with fewer late days. */
@@ -115,6 +149,11 @@ final class Candidates {
         return choice;
     }
 
+    /** Whether a late commit is among the candidates that cannot count without the instructor's consent. */
+    boolean lacksConsent() {
+        return all.stream().anyMatch(each -> each.rule() == LateRule.WITHOUT_CONSENT && each.percentKept() == 0);
+    }
+
     /** The attempts that have to be read or graded before the grade is known, the most promising first. */
     List<Attempt> toGrade() {
         return contenders.stream()
@@ -124,17 +163,23 @@ final class Candidates {
                 .toList();
     }
 
-    /** Deducts from {@code graded} for the delay. Work without points uses no free days. {@code isSet} says that a correction decides. */
-    Outcome deductFrom(LabGrade graded, boolean isSet) {
+    /**
+     * Deducts from {@code graded} for the delay. Work without points uses no free days.
+     *
+     * @param otherDoubts what is unknown besides the candidates
+     * @param isSet whether a correction decides
+     */
+    Outcome deductFrom(LabGrade graded, List<Doubt> otherDoubts, boolean isSet) {
         LabGrade grade = graded;
         for (Candidate rival : Iterables.skip(contenders, 1)) { // its remarks may say why it is not known
             for (Text remark : rival.choice().upload().arrival().translatableRemarks()) {
                 grade = grade.with(remark);
             }
         }
-        List<Doubt> doubts = new ArrayList<>();
+        List<Doubt> doubts = new ArrayList<>(otherDoubts);
         contenders.forEach(each -> doubts.addAll(each.doubts()));
         Delay delay = counting.delay();
+        LateRule rule = counting.rule();
         double least = rule.freeDaysUsed(delay.days(), available.atLeast());
         double most = rule.freeDaysUsed(delay.days(), available.atMost());
         if (doubts.isEmpty() && most > 0 && grade.points() == 0) {
@@ -152,10 +197,9 @@ final class Candidates {
 
     private double mostFreeDaysOfAny() {
         return contenders.stream()
-                .map(Candidate::delay)
-                .mapToDouble(delay -> delay.doubt().isPresent()
+                .mapToDouble(each -> each.delay().doubt().isPresent()
                         ? available.atMost()
-                        : rule.freeDaysUsed(delay.days(), available.atMost()))
+                        : each.rule().freeDaysUsed(each.delay().days(), available.atMost()))
                 .max()
                 .orElseThrow();
     }

@@ -80,12 +80,19 @@ final class GradeCalculation {
 
     private Row row(String key) {
         Optional<Student> student = members.student(key);
-        return new Row(key, student, grades.row(key), choices.row(key), standings.row(key), total(grades.row(key)));
+        return new Row(
+                key,
+                student,
+                grades.row(key),
+                choices.row(key),
+                standings.row(key),
+                total(grades.row(key), semester, rules));
     }
 
     private void addLab(GradedAssignment lab) {
-        AssignmentCalculation calculation = new AssignmentCalculation(lab, rules, members, freeDays, notes);
         GradeRecord.Entries returned = record.read(lab);
+        AssignmentCalculation calculation =
+                new AssignmentCalculation(semester, lab, rules, members, freeDays, returned, notes);
         members.keys().forEach(key -> add(lab, key, returned.beside(key, calculation.of(key), members.keys())));
         steps.addAll(StepStatistics.of(lab.name(), calculation.results()));
         calculation.noteUnownedFiles(grades.column(lab.name()));
@@ -158,7 +165,8 @@ final class GradeCalculation {
         }
     }
 
-    private double total(Map<String, LabGrade> byLab) {
+    /** The weighted average of these grades in percent; NaN if there is none. */
+    static double total(Map<String, LabGrade> byLab, Semester semester, GradingRules rules) {
         double sum = 0;
         double weights = 0;
         for (Map.Entry<String, LabGrade> grade : byLab.entrySet()) {
@@ -167,7 +175,7 @@ final class GradeCalculation {
                 return Double.NaN;
             }
             sum += weight * grade.getValue().fractionOfMax();
-            if (canLowerTotal(grade.getKey(), grade.getValue())) {
+            if (canLowerTotal(grade.getKey(), grade.getValue(), semester)) {
                 weights += weight;
             }
         }
@@ -178,7 +186,7 @@ final class GradeCalculation {
     }
 
     /** An assignment of the course file may turn out to require nothing, whereas a whole lab always requires points. */
-    private boolean canLowerTotal(String name, LabGrade grade) {
+    private static boolean canLowerTotal(String name, LabGrade grade, Semester semester) {
         return grade.max() > 0 || !semester.order().contains(name);
     }
 
@@ -207,6 +215,7 @@ final class GradeCalculation {
         unused.keySet().removeIf(name -> semester.order().contains(Semester.assignmentOf(name)));
         rules.extensions().keySet().forEach(lab -> unused.put(lab, "[extensions." + lab + "]"));
         rules.daysLate().keySet().forEach(lab -> unused.put(lab, "[days-late." + lab + "]"));
+        rules.attempts().keySet().forEach(lab -> unused.put(lab, "[attempts." + lab + "]"));
         rules.excused().keySet().forEach(lab -> unused.put(lab, "[excused." + lab + "]"));
         rules.corrections().forEach(each -> unused.put(each.lab(), "the correction for " + each.submission()));
         unused.keySet().removeIf(name -> labs.contains(name) || hunts.contains(name));

@@ -93,6 +93,12 @@ record GradeColumn(String title, double max, boolean exists) {
                 : OptionalDouble.empty();
     }
 
+    /** Whether two cells have the same text or the same number. */
+    static boolean areEqual(String first, String second) {
+        OptionalDouble number = numberIn(first);
+        return first.equalsIgnoreCase(second) || (number.isPresent() && number.equals(numberIn(second)));
+    }
+
     /** Whether the title does not say which assignment the grades in this column of {@code roster} belong to. */
     boolean isAnonymousIn(Roster roster) {
         return roster.worksheet().isPresent() || scoreTitles(roster).contains(title);

@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * The grades that commands have written to files, and that students may therefore have seen. No computed grade depends on it,
- * except through the free days of a held one.
+ * except through the free days of a held one, and through the late commits that the instructor has accepted.
  *
  * @param fileName the file of this record in the folder of each assignment
  */
@@ -39,7 +40,16 @@ public record GradeRecord(String fileName) {
                     || grades.values().stream()
                             .noneMatch(old ->
                                     old.attempt() != null && old.attempt().isSameAs(attempt));
-            return computed.beside(returned, isNewWork);
+            return computed.beside(returned, isNewWork && computed.isNewWork());
+        }
+
+        /** Whether the returned grade of the row {@code key} is that of the code of {@code attempt}, and that code has earned it. */
+        boolean hasCode(String key, Attempt attempt) {
+            ReturnedGrade entry = grades.get(key);
+            return entry != null
+                    && entry.points() > 0
+                    && attempt.code() != null
+                    && attempt.code().equals(entry.code());
         }
 
         /** A roster gives other names to the submissions before it, so these are found by their files. Null if there is none. */
@@ -79,11 +89,20 @@ public record GradeRecord(String fileName) {
     public void add(GradeTable table, String lab, Predicate<Row> selected) {
         Predicate<Row> isShown =
                 row -> !row.standing(lab).isHeld() && !row.grade(lab).isOpen();
-        write(table, lab, selected.and(isShown));
+        write(table, lab, selected.and(isShown), Standing::entry);
     }
 
-    /** Replaces the entries of these rows by their computed grades. Where that grade is open, the row has no entry any more. */
-    public void write(GradeTable table, String lab, Predicate<Row> selected) {
+    /** Replaces the entries of these rows by their proposed grades. Where that grade is open, the row has no entry any more. */
+    public void accept(GradeTable table, String lab, Predicate<Row> selected) {
+        write(
+                table,
+                lab,
+                selected,
+                standing -> standing.proposal().orElseThrow().entry());
+    }
+
+    private void write(
+            GradeTable table, String lab, Predicate<Row> selected, Function<Standing, ReturnedGrade> entryOf) {
         GradedAssignment assignment = table.semester().lab(lab);
         SortedMap<String, ReturnedGrade> grades = read(assignment).grades();
         List<Row> rows = table.rows().stream().filter(selected).toList();
@@ -94,7 +113,7 @@ public record GradeRecord(String fileName) {
             grades.entrySet()
                     .removeIf(old ->
                             !names.contains(old.getKey()) && old.getValue().equals(standing.returned()));
-            grades.compute(row.name(), (key, old) -> standing.entry());
+            grades.compute(row.name(), (key, old) -> entryOf.apply(standing));
         }
         if (!rows.isEmpty()) {
             JsonFiles.write(fileOf(assignment), new Entries(grades));

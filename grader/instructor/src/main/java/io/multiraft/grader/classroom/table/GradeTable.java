@@ -84,6 +84,15 @@ public record GradeTable(
                     who() + ", " + lab + ": " + standing(lab).change());
         }
 
+        /** The same for the {@linkplain Standing#proposal proposal} in {@code lab}. */
+        public String proposalIn(String lab) {
+            return UntrustedText.printable(who() + ", " + lab + ": "
+                    + standing(lab)
+                            .proposal()
+                            .orElseThrow()
+                            .changeFrom(grade(lab).text()));
+        }
+
         /** The key and the name, for messages. */
         public String who() {
             return student.map(Student::toString).orElse(UntrustedText.printable(name));

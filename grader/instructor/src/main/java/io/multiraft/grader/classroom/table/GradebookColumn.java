@@ -11,13 +11,32 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The cells of one assignment in a gradebook. A cell on the platform is ours if it is empty, the computed grade, or what we
- * last wrote. Any other one is kept unless the instructor names its student.
+ * last wrote. Any other one is left alone unless the instructor names its student.
  */
 final class GradebookColumn {
+    /** What a gradebook should do about one student. */
+    enum Action {
+        /** The platform needs our grade. */
+        WRITE,
+        /** The platform has our grade already, so writing it would change nothing. */
+        CONFIRM,
+        /** We have no grade, and neither has the platform. */
+        LEAVE_EMPTY,
+        /** Any cell that we could write would do harm. */
+        AVOID
+    }
+
+    /** {@code text} is what we have computed, and is empty for {@link Action#LEAVE_EMPTY} and {@link Action#AVOID}. */
+    record Cell(Action action, String text) {
+        static final Cell AVOIDED = new Cell(Action.AVOID, "");
+    }
+
     private final GradeTable table;
     private final String lab;
     private final GradeColumn target;
@@ -31,6 +50,8 @@ final class GradebookColumn {
     private final String maxInMoodle;
 
     private final WrittenColumn written;
+    private final PlatformColumn platform;
+    private boolean reusesExport;
 
     /**
      * Compares the grades of {@code lab} with the column {@code target} of {@code roster}.
@@ -52,6 +73,12 @@ final class GradebookColumn {
         table.roster()
                 .filter(today -> !isExport && !target.isAnonymousIn(today))
                 .ifPresent(today -> existing.putAll(target.gradesIn(today)));
+        platform = PlatformColumn.read(table.semester(), lab)
+                .filter(last -> target.isCalled(last.title()))
+                .orElseGet(() -> new PlatformColumn(target.title(), 0, false, new TreeMap<>(), new TreeSet<>()));
+        if (!isExport) {
+            existing.putAll(platform.cells());
+        }
         export = GradeRecord.checksum(Json.toSingleLine(roster.rows()));
         ownMax = table.highest(lab, LabGrade::outOf);
         maxInMoodle = roster.worksheet()
@@ -62,6 +89,14 @@ final class GradebookColumn {
                 .map(WrittenColumn::cells)
                 .orElseGet(TreeMap::new);
         written = new WrittenColumn(target.title(), target.max() == 0 ? (double) ownMax : target.max(), cells);
+    }
+
+    String lab() {
+        return lab;
+    }
+
+    GradeColumn target() {
+        return target;
     }
 
     /** Whether an earlier gradebook has filled this column. */
@@ -98,28 +133,44 @@ final class GradebookColumn {
         return max > 0 ? max : written.max();
     }
 
-    /** The cell to write. An empty one could delete a grade on the platform. {@code isNamed} allows it to replace a foreign grade. */
-    String cell(Student student, Row row, boolean isNamed) {
+    /** Decides about the cell of one student. {@code isNamed} allows it to replace a foreign grade. */
+    Cell cell(Student student, Row row, boolean isNamed) {
         String old = existing.getOrDefault(student.key(), "");
         if (old.equalsIgnoreCase(LabGrade.EXCUSED) && !row.grade(lab).isExcused()) {
-            notes.toDecide(student + " stays excused from " + lab
-                    + " on the platform; for the total in this table, add the student to [excused." + lab + "]");
-            return LabGrade.EXCUSED;
+            notes.toExplain(student + " stays excused from " + lab + " on the platform");
+            return Cell.AVOIDED;
         }
         String computed = computed(student, row.grade(lab));
         if (computed.isEmpty()) {
             if (!old.isEmpty()) {
-                notes.toExplain(student + " has no grade for " + lab + " here, so the gradebook keeps " + old);
+                notes.toExplain(student + " has no grade for " + lab + " here, so the platform keeps " + old);
             }
-            return old;
+            // Canvas takes an empty cell for a change, and the export may be older than a grade there
+            return old.isEmpty() && !roster.hasFormOfCanvas() ? new Cell(Action.LEAVE_EMPTY, "") : Cell.AVOIDED;
         } else if (!isNamed && isForeign(student, computed)) {
             report(student, row, computed);
-            return old;
-        } else if (!old.isEmpty() && !areEqual(old, computed)) {
-            notes.toExplain("the gradebook changes " + lab + " of " + student + " from " + old + " to " + computed);
+            return Cell.AVOIDED;
         }
-        written.cells().put(student.key(), new WrittenColumn.Cell(computed, export));
-        return computed;
+        WrittenColumn.Cell last = written.cells().get(student.key());
+        boolean mayHaveOther =
+                last != null && last.export().equals(export) && !last.text().equals(computed);
+        return new Cell(GradeColumn.areEqual(old, computed) && !mayHaveOther ? Action.CONFIRM : Action.WRITE, computed);
+    }
+
+    /** Notes that the platform will have this {@code cell} of {@code student} after the import. */
+    void add(Student student, Cell cell) {
+        String old = existing.getOrDefault(student.key(), "");
+        WrittenColumn.Cell last = written.cells().put(student.key(), new WrittenColumn.Cell(cell.text(), export));
+        reusesExport |=
+                cell.action() == Action.WRITE && last != null && last.export().equals(export);
+        if (!old.isEmpty() && !GradeColumn.areEqual(old, cell.text())) {
+            notes.toExplain("the gradebook changes " + lab + " of " + student + " from " + old + " to " + cell.text());
+        }
+    }
+
+    /** Whether it writes a cell that an earlier gradebook has written from the very same export. */
+    boolean reusesExport() {
+        return reusesExport;
     }
 
     /** Reports a foreign grade in a column that this gradebook does not have. */
@@ -132,15 +183,14 @@ final class GradebookColumn {
 
     private boolean isForeign(Student student, String computed) {
         String old = existing.getOrDefault(student.key(), computed);
-        WrittenColumn.Cell last = written.cells().get(student.key());
-        return !areEqual(old, computed)
-                && (last == null
-                        || !(areEqual(old, last.text()) || last.export().equals(export)));
+        return !GradeColumn.areEqual(old, computed) && !isOurs(student.key(), old);
     }
 
-    private static boolean areEqual(String first, String second) {
-        OptionalDouble number = GradeColumn.numberIn(first);
-        return first.equalsIgnoreCase(second) || (number.isPresent() && number.equals(GradeColumn.numberIn(second)));
+    /** Whether we have written {@code cell}, or have replaced it since this export. */
+    private boolean isOurs(String key, String cell) {
+        WrittenColumn.Cell last = written.cells().get(key);
+        return last != null
+                && (GradeColumn.areEqual(cell, last.text()) || last.export().equals(export));
     }
 
     private void report(Student student, Row row, String computed) {
@@ -154,10 +204,8 @@ final class GradebookColumn {
         }
         String adoption = "";
         if (number.isPresent() && written.max() > 0) {
-            double fraction = number.getAsDouble() / written.max();
-            long outOf = row.grade(lab).outOf();
-            adoption = "; to count " + old + " in the table as " + Numbers.exact(fraction * outOf) + " of " + outOf
-                    + " points, enter a correction with percent = " + Numbers.exact(100 * fraction);
+            adoption = "; to agree with it, enter a correction with percent = "
+                    + Numbers.exact(100 * number.getAsDouble() / written.max());
         }
         notes.toDecide(fact + "; to replace it, add --lab " + lab + " --accept-changes="
                 + ShellWords.quoted(student.key()) + adoption);
@@ -193,8 +241,36 @@ final class GradebookColumn {
         return maxInMoodle.matches(".*,\\d+") ? text.replace('.', ',') : text;
     }
 
-    /** Records the cells that {@link #cell} has returned as ours. */
+    /** Records the cells that were {@linkplain #add added} as ours, and the others as the platform's. */
     void record() {
         written.write(table.semester(), lab);
+        recordPlatform(written.max());
+    }
+
+    /** Whether no earlier export had the same cells and the same maximum. */
+    boolean isNews() {
+        return !platform.exports().contains(state());
+    }
+
+    private String state() {
+        return GradeRecord.checksum(target.max() + Json.toSingleLine(new TreeMap<>(existing)));
+    }
+
+    /** Records what the platform has in a column that no gradebook fills now. */
+    void recordPlatform() {
+        recordPlatform(target.max());
+    }
+
+    private void recordPlatform(double max) {
+        SortedMap<String, String> cells = new TreeMap<>(platform.cells());
+        cells.keySet().removeAll(roster.byKey().keySet()); // the export of one section says nothing about the others
+        existing.forEach((key, cell) -> {
+            if (cell.equalsIgnoreCase(LabGrade.EXCUSED) || !isOurs(key, cell)) {
+                cells.put(key, cell);
+            }
+        });
+        SortedSet<String> exports = new TreeSet<>(platform.exports());
+        exports.add(state());
+        new PlatformColumn(target.title(), max, !maxInMoodle.isEmpty(), cells, exports).write(table.semester(), lab);
     }
 }

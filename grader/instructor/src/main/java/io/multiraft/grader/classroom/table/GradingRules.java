@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param deadlines by lab
  * @param extensions by lab and then by student
  * @param countsBest by lab, whether the best attempt counts, and not the last one
+ * @param attempts the commit, tag or upload that counts, by lab and then by student
  * @param daysLate how many days after the class's deadline an upload came: by lab, by student, and by the name of the upload,
  *     which may be {@link #ANY_UPLOAD}
  * @param excused why a lab does not count for a student, by lab and then by student
@@ -32,6 +33,7 @@ public record GradingRules(
         Map<String, ZonedDateTime> deadlines,
         Map<String, Map<String, Extension>> extensions,
         Map<String, Boolean> countsBest,
+        Map<String, Map<String, String>> attempts,
         Map<String, Map<String, Map<String, Double>>> daysLate,
         Map<String, Map<String, String>> excused,
         List<Correction> corrections) {
@@ -41,7 +43,16 @@ public record GradingRules(
 
     /** The rules that apply if there is no file: all labs count the same, and no points are deducted or added. */
     public static final GradingRules NONE = new GradingRules(
-            Map.of(), LateRule.NONE, Optional.empty(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), List.of());
+            Map.of(),
+            LateRule.NONE,
+            Optional.empty(),
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            List.of());
 
     /**
      * The penalty for late submissions.
@@ -49,9 +60,13 @@ public record GradingRules(
      * @param percentPerDay percentage of the earned points that is lost for each late day; null if none is set
      * @param freeDays number of late days without a penalty that each student has, for all labs together
      * @param maxDays a submission that is late by more than this many days gets no points; null for no limit
+     * @param canvasDeducts whether Canvas has a late policy of its own; null until the instructor has said so
      */
-    public record LateRule(Double percentPerDay, double freeDays, Double maxDays) {
-        static final LateRule NONE = new LateRule(null, 0, null);
+    public record LateRule(Double percentPerDay, double freeDays, Double maxDays, Boolean canvasDeducts) {
+        static final LateRule NONE = new LateRule(null, 0, null, null);
+
+        /** The rule for commits if none is set. No platform has accepted a late one, so it earns nothing without consent. */
+        static final LateRule WITHOUT_CONSENT = new LateRule(null, 0, 0.0, null);
 
         /** Whether it says what being late costs. */
         boolean isSet() {

@@ -43,6 +43,8 @@ public record LabGrade(
     /** Stands for an excused student in tables, and in Canvas. */
     static final String EXCUSED = "EX";
 
+    private static final String LATE_DEDUCTION = "feedback.late-deduction";
+
     /** Whether there is a grade. */
     public enum State {
         FINAL,
@@ -89,7 +91,11 @@ public record LabGrade(
 
     /** The English words of the remarks. Only the instructor may read them. */
     public List<String> remarks() {
-        return notes.stream().map(note -> note.full().text().toString()).toList();
+        return notes.stream()
+                .map(note -> note.full().text())
+                .filter(text -> !text.isEmpty())
+                .map(Text::toString)
+                .toList();
     }
 
     /** The remarks without the instructor's reasons, and without a new grade that is not accepted yet. */
@@ -103,6 +109,11 @@ public record LabGrade(
     /** Whether a correction adds points, which were meant for the present result. */
     public boolean hasAddedPoints() {
         return corrections.stream().anyMatch(correction -> correction.points() > 0);
+    }
+
+    /** Whether the rules have charged it for late days, in points or in free days. */
+    boolean isCharged() {
+        return notes.stream().anyMatch(note -> note.full().text().key().equals(LATE_DEDUCTION));
     }
 
     /** The grade of somebody without a result, for the given {@code reason}. */
@@ -176,6 +187,9 @@ public record LabGrade(
         if (delay.days() == 0) {
             return grade;
         }
+        if (rule == LateRule.WITHOUT_CONSENT) {
+            return grade.with(0, Text.of("feedback.late-without-consent", delay.text()));
+        }
         double percent = rule.percent(delay.days(), freeDaysUsed);
         Text late = delay.text();
         if (freeDaysUsed > 0) {
@@ -184,7 +198,7 @@ public record LabGrade(
         return grade.with(
                 points * (1 - percent / 100),
                 rule.isSet()
-                        ? Text.of("feedback.late-deduction", late, Numbers.text(percent))
+                        ? Text.of(LATE_DEDUCTION, late, Numbers.text(percent))
                         : Text.of("feedback.no-late-rule", late));
     }
 
@@ -241,6 +255,11 @@ public record LabGrade(
         return new LabGrade(result, newPoints, possible, state, plus(Remark.of(remark)), doubts, corrections);
     }
 
+    /** This grade with a remark that only one side may need. */
+    LabGrade with(Remark remark) {
+        return new LabGrade(result, points, possible, state, plus(remark), doubts, corrections);
+    }
+
     private List<Remark> plus(Remark remark) {
         return Stream.concat(notes.stream(), Stream.of(remark)).toList();
     }
@@ -249,6 +268,11 @@ public record LabGrade(
     static LabGrade excused(String why, PossiblePoints possible) {
         return withoutResult(
                 Remark.of(Text.of("feedback.excused", why), Text.of("feedback.is-excused")), possible, State.EXCUSED);
+    }
+
+    /** The grade of a student whom somebody has excused on the platform. */
+    static LabGrade excusedOnPlatform(PossiblePoints possible) {
+        return withoutResult(Remark.of(Text.of("feedback.excused-by-platform")), possible, State.EXCUSED);
     }
 
     /** The grade in a hunt. A student whose {@code marks} are null is excused from it if excused from its {@code assignment}. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import com.google.common.base.Ascii;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.AssignmentFacts;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
@@ -12,13 +12,12 @@ import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.roster.MoodleStatus;
 import io.multiraft.grader.classroom.roster.Roster;
-import io.multiraft.grader.files.Json;
+import io.multiraft.grader.classroom.table.GradingRules.LateRule;
+import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.time.ZonedDateTime;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +25,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Finds out which of a student's attempts are candidates, and how late each is. "In time" needs evidence, too. */
+/** Finds out how late an attempt is, and which rule applies to it. "In time" needs evidence, too. */
 final class Lateness {
-    private static final int NAME_LENGTH = 8;
 
     /**
      * How late an attempt is.
@@ -82,33 +79,52 @@ final class Lateness {
         return choice.upload().origin().importedMillis() == 0;
     }
 
-    /**
-     * The last attempt in time and the last one of each late day, the oldest first. An extension adds the candidates of its
-     * own days. It takes none away, because a shifted day could replace finished work by a broken commit.
-     */
-    Map<Choice, Delay> candidates(String key, List<Choice> attempts) {
-        Set<Choice> lastOfWindows = new HashSet<>();
-        for (Optional<ZonedDateTime> deadline :
-                List.of(deadlines.ofClass().or(() -> deadlines.of(key)), deadlines.of(key))) {
-            Map<Object, Choice> byWindow = new HashMap<>();
-            attempts.forEach(choice -> byWindow.put(windowOf(key, choice, deadline), choice));
-            lastOfWindows.addAll(byWindow.values());
+    /** Whether the best candidate counts, and not the last one. Release 3.0.0 chose the best only if lateness cost points. */
+    boolean countsBest() {
+        AssignmentFacts facts = lab.facts();
+        boolean byDefault = facts.choosesBest()
+                && (facts.separatesLateWork() || rules.late().costsPoints());
+        return rules.countsBest().getOrDefault(lab.name(), byDefault);
+    }
+
+    /** The rule for an attempt of the student {@code key}, as long as the instructor has not consented to it. */
+    LateRule ruleFor(String key, Choice choice) {
+        LateRule rule = rules.late();
+        if (Boolean.TRUE.equals(rule.canvasDeducts()) && isFromCanvas(choice.upload())) {
+            return LateRule.NONE;
         }
+        boolean needsConsent =
+                !rule.isSet() && countsBest() && deadlines.of(key).isPresent() && lab.isFromRepository(choice.upload());
+        return needsConsent ? LateRule.WITHOUT_CONSENT : rule;
+    }
+
+    /** How late each of the {@code candidates} is, in their order. Days that are unknown matter only if they cost points. */
+    Map<Choice, Delay> delays(String key, List<Choice> candidates) {
         Map<Choice, Delay> delays = new LinkedHashMap<>();
-        attempts.stream().filter(lastOfWindows::contains).forEach(choice -> delays.put(choice, observed(key, choice)));
+        candidates.forEach(choice -> delays.put(choice, ifCostly(key, choice, observed(key, choice))));
         entries.getOrDefault(key, Map.of()).forEach((name, days) -> enter(key, name, days, delays));
+        delays.replaceAll((choice, delay) -> ifCostly(key, choice, delay));
         return delays;
     }
 
+    private Delay ifCostly(String key, Choice choice, Delay delay) {
+        return ruleFor(key, choice).costsPoints() ? delay : Delay.of(delay.days(), delay.remark());
+    }
+
     /** The number of late days. If only an entry can tell it, the attempt is a window of its own. */
-    private Object windowOf(String key, Choice choice, Optional<ZonedDateTime> deadline) {
+    Object windowOf(String key, Choice choice, Optional<ZonedDateTime> deadline) {
         UploadDetails arrival = choice.upload().arrival();
-        if (!rules.late().costsPoints()) {
-            return 0.0;
-        } else if (deadline.isPresent() && arrival.time() != null) {
+        if (deadline.isPresent() && arrival.time() != null) {
             return deadlines.daysAfter(deadline.get(), arrival.time());
         }
-        return withoutDays(key, choice, arrival).doubt().isEmpty() ? 0.0 : choice;
+        boolean canBeLate =
+                deadline.isPresent() || ruleFor(key, choice).costsPoints() || isMarkedLate(key, choice, arrival);
+        return canBeLate && withoutDays(key, choice, arrival).doubt().isPresent() ? choice : 0.0;
+    }
+
+    private boolean isMarkedLate(String key, Choice choice, UploadDetails arrival) {
+        return arrival.markedLate()
+                || (choice.isNewest() && lab.statusInMoodle(key).isLate());
     }
 
     /** The delay as far as the downloads and the deadlines tell it. */
@@ -127,14 +143,28 @@ final class Lateness {
             String advice = inEnglish() + "enter its end in [extensions." + lab.name() + "] of " + ResultFolder.RULES;
             return new Delay(days, Text.EMPTY, doubt(Text.of("feedback.extension-unclear"), advice));
         }
+        if (days > 0 && wasWrittenInTime(choice, deadline.get())) {
+            String advice = adviceToEnter(key, choice) + ": "
+                    + Numbers.exact(deadlines.daysAfter(deadlines.ofClass().orElse(deadline.get()), arrival.time()))
+                    + " by its new date, or 0 if it counts as in time";
+            return new Delay(days, Text.EMPTY, doubt(Text.of("feedback.commit-rewritten"), advice));
+        }
         boolean isExtended = deadlines.ofClass().map(deadline.get()::isAfter).orElse(deadlines.hasEntry(key));
         return Delay.of(days, isExtended ? Text.of("feedback.extension", Deadlines.text(deadline.get())) : Text.EMPTY);
     }
 
+    /** A rebase gives a commit a new date. Only the instructor can tell this from work that was amended after the deadline. */
+    private boolean wasWrittenInTime(Choice choice, ZonedDateTime deadline) {
+        Commit commit = choice.upload().origin().commit();
+        return commit != null
+                && lab.repositoriesOf(choice.submission()).stream()
+                        .map(repository -> repository.graph().commits().get(commit.id()))
+                        .anyMatch(node -> node != null && deadlines.daysAfter(deadline, node.authored()) == 0);
+    }
+
     /** The delay of an attempt without a time or without a deadline. */
     private Delay withoutDays(String key, Choice choice, UploadDetails arrival) {
-        if (arrival.markedLate()
-                || (choice.isNewest() && lab.statusInMoodle(key).isLate())) {
+        if (isMarkedLate(key, choice, arrival)) {
             Text marked = Text.of("feedback.marked-late");
             return new Delay(0, marked, doubt(marked, adviceToEnter(key, choice)));
         }
@@ -165,8 +195,8 @@ final class Lateness {
         return new Delay(0, Text.EMPTY, doubt(reason, advice));
     }
 
-    private Optional<Doubt> doubt(Text reason, String advice) {
-        return rules.late().costsPoints() ? Optional.of(new Doubt(reason, advice)) : Optional.empty();
+    private static Optional<Doubt> doubt(Text reason, String advice) {
+        return Optional.of(new Doubt(reason, advice));
     }
 
     private String inEnglish() {
@@ -180,22 +210,9 @@ final class Lateness {
         String who = lab.roster().map(roster -> roster.teamsByKey().get(key)).orElse(key);
         return "for " + choice.upload().file() + ", enter the days after the class's deadline in " + section
                 + " of "
-                + ResultFolder.RULES + ", as " + (who.matches("[\\w-]+") ? who : Json.toSingleLine(who)) + "."
-                + namesOf(choice).get(0) + " = DAYS"
+                + ResultFolder.RULES + ", as " + RulesFile.key(who) + "."
+                + choice.upload().names().get(0) + " = DAYS"
                 + (deadlines.hasEntry(key) ? " (the extension is subtracted from them)" : "");
-    }
-
-    /** What an entry can call an upload: Canvas's number, the commit, the hash of the code, or the file. */
-    private static List<String> namesOf(Choice choice) {
-        Attempt upload = choice.upload();
-        String commit = upload.origin().commit() == null
-                ? null
-                : upload.origin().commit().shortId();
-        String code = upload.code() == null ? null : Ascii.truncate(upload.code(), NAME_LENGTH, "");
-        return Stream.of(upload.label().sequence(), commit, code, upload.file())
-                .filter(Objects::nonNull)
-                .map(Object::toString)
-                .toList();
     }
 
     /** Applies one entry of days. It belongs to one upload, and to the repetitions of its code. */
@@ -227,7 +244,8 @@ final class Lateness {
     /** An entry without a name means the uploads whose days are unknown, or else the late ones, or else the last one. */
     private static Collection<Choice> fitting(String name, Map<Choice, Delay> delays) {
         if (!name.equals(GradingRules.ANY_UPLOAD)) {
-            return Sets.filter(delays.keySet(), choice -> namesOf(choice).contains(name));
+            return Sets.filter(
+                    delays.keySet(), choice -> choice.upload().names().contains(name));
         }
         Set<Choice> unknown =
                 Maps.filterValues(delays, delay -> delay.doubt().isPresent()).keySet();

@@ -6,13 +6,14 @@ import com.google.common.collect.SetMultimap;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
-import io.multiraft.grader.classroom.Imports;
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.Origin;
+import io.multiraft.grader.classroom.download.Repository;
 import io.multiraft.grader.classroom.download.Uncertainty;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.sim.UntrustedText;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Decides which grades of one assignment are open. A grade is open if something that it depends on is unknown. It then
@@ -34,13 +36,15 @@ public final class OpenGrades {
 
     private final GradedAssignment lab;
     private final Deadlines deadlines;
+    private final Semester semester;
     private final List<String> unclaimedFiles = new ArrayList<>();
     private boolean hasFilesOfGroups;
 
     /** The students whose upload the instructor has left out. */
     private final Set<String> leftOut = new HashSet<>();
 
-    OpenGrades(GradedAssignment lab, ClassMembers members, Deadlines deadlines) {
+    OpenGrades(Semester semester, GradedAssignment lab, ClassMembers members, Deadlines deadlines) {
+        this.semester = semester;
         this.lab = lab;
         this.deadlines = deadlines;
         lab.facts().strays().forEach(stray -> unclaimedFiles.add(stray.name()));
@@ -82,15 +86,38 @@ public final class OpenGrades {
             doubts.add(new Doubt(
                     Text.of("feedback.only-in-worksheet"), "grade a download that has the submission" + OR_SET));
         }
-        Imports imports = lab.facts().imports();
-        deadlines
-                .of(key)
-                .filter(deadline -> imports != null
-                        && imports.lastMillis() <= deadline.toInstant().toEpochMilli())
-                .ifPresent(deadline -> doubts.add(new Doubt(
-                        Text.of("feedback.before-deadline", Deadlines.text(deadline)),
-                        "grade a download from after that time")));
+        if (hasNewRepository(key)) {
+            doubts.add(new Doubt(Text.of("feedback.new-repository"), gradeRepositories()));
+        }
+        beforeDeadline(key, key).ifPresent(doubts::add);
         return doubts;
+    }
+
+    /** Whether the import for another assignment has found a repository of the student beside those of this one. */
+    private boolean hasNewRepository(String key) {
+        Set<String> downloads =
+                lab.repositories().stream().map(Repository::download).collect(Collectors.toSet());
+        return !downloads.isEmpty()
+                && semester.labs().values().stream()
+                        .flatMap(other -> other.repositoriesOf(key).stream())
+                        .anyMatch(found -> downloads.contains(found.download())
+                                && found.firstMillis() > lab.facts().imports().lastMillis());
+    }
+
+    /** Present if the student {@code key} may have handed in more work in time than the imports have shown. */
+    Optional<Doubt> beforeDeadline(String key, String submission) {
+        return deadlines
+                .of(key)
+                .filter(deadline -> lab.knownUntil(submission)
+                        .filter(time -> !time.isAfter(deadline.toInstant()))
+                        .isPresent())
+                .map(deadline -> new Doubt(
+                        Text.of("feedback.before-deadline", Deadlines.text(deadline)),
+                        "grade a download from after that time"));
+    }
+
+    private String gradeRepositories() {
+        return "pull the repositories, and run " + lab.results().command("grade " + lab.name() + " REPOSITORIES");
     }
 
     /** Why the points of a candidate are unknown; empty if its result tells them. */
@@ -128,7 +155,9 @@ public final class OpenGrades {
         String first = deadlines.ofClass().isPresent()
                 ? ""
                 : "enter the deadline in " + ResultFolder.RULES + " or check out the newest commit, and ";
-        return new Doubt(Text.of("feedback.commit-not-read"), first + "grade the repositories again");
+        return new Doubt(
+                Text.of("feedback.commit-not-read"),
+                first + gradeRepositories() + ", or name the attempt that counts in [attempts." + lab.name() + "]");
     }
 
     private Doubt aboutResult(Choice choice) {

@@ -18,6 +18,7 @@ import java.util.Objects;
  * @param attempt the attempt that counted; null if nothing was handed in
  * @param isSet whether a correction in percent gave the grade
  * @param hasAddedPoints whether a correction added points, which were meant for this {@code score}
+ * @param named what the rules called the attempt; null if they named none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ReturnedGrade(
@@ -30,10 +31,11 @@ record ReturnedGrade(
         long score,
         Attempt attempt,
         @JsonProperty("isSet") boolean isSet,
-        boolean hasAddedPoints) {
+        boolean hasAddedPoints,
+        String named) {
 
     /** The entry for a grade that is {@code plain} before its corrections, and {@code corrected} after them. */
-    static ReturnedGrade of(LabGrade plain, LabGrade corrected, Choice choice, double freeDays) {
+    static ReturnedGrade of(LabGrade plain, LabGrade corrected, Choice choice, double freeDays, String named) {
         return new ReturnedGrade(
                 corrected.text(),
                 corrected.state(),
@@ -44,7 +46,8 @@ record ReturnedGrade(
                 plain.result() == null ? 0 : plain.result().score(),
                 choice == null ? null : choice.attempt(),
                 corrected.isSet(),
-                corrected.hasAddedPoints());
+                corrected.hasAddedPoints(),
+                named);
     }
 
     /**
@@ -61,10 +64,12 @@ record ReturnedGrade(
             return false; // the instructor has decided this already
         } else if (state == LabGrade.State.EXCUSED) {
             return true;
-        } else if (attempt == null && isNewWork && !guardsAddedPoints) {
+        } else if ((attempt == null || attempt.lacksWork()) && isNewWork && !guardsAddedPoints) {
             return false; // a first upload counts at once
         } else if (entry == null || (guardsAddedPoints && !hasResultOf(entry))) {
             return true;
+        } else if (entry.named != null && !entry.named.equals(named) && !Objects.equals(code(), entry.code())) {
+            return false; // the instructor has chosen another attempt
         }
         int change = Long.compare(entry.share(), share());
         return change < 0 || (change > 0 && !Objects.equals(code(), entry.code()));
@@ -81,7 +86,7 @@ record ReturnedGrade(
     }
 
     /** The hash of the code that was handed in; null if there was none. */
-    private String code() {
+    String code() {
         return attempt == null ? null : attempt.code();
     }
 

@@ -10,6 +10,7 @@ import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.TomlValue;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.text.Names;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -52,6 +53,7 @@ final class RulesFile {
                 "deadlines",
                 "extensions",
                 "counting-attempt",
+                "attempts",
                 "days-late",
                 "excused",
                 "corrections");
@@ -61,6 +63,11 @@ final class RulesFile {
         Map<String, Double> weights = byLab(root.get("weights"), this::amount);
         if (!weights.isEmpty() && weights.values().stream().allMatch(weight -> weight == 0)) {
             throw root.get("weights").mistake("all weights are 0; at least one lab must count");
+        }
+        for (TomlValue entry : root.get("attempts").entries()) {
+            if (Semester.isHunt(entry.key())) {
+                throw entry.mistake("a bug hunt has no attempts; remove " + entry.key() + " from attempts");
+            }
         }
         for (String section : List.of("deadlines", "extensions", "days-late")) {
             for (TomlValue entry : root.get(section).entries()) {
@@ -76,9 +83,15 @@ final class RulesFile {
                 byLab(root.get("deadlines"), this::time),
                 byLab(root.get("extensions"), lab -> table(lab, this::extension)),
                 byLab(root.get("counting-attempt"), this::isBest),
+                byLab(root.get("attempts"), lab -> table(lab, this::attempt)),
                 byLab(root.get("days-late"), lab -> table(lab, this::daysByUpload)),
                 byLab(root.get("excused"), lab -> table(lab, this::reason)),
                 corrections(root.get("corrections")));
+    }
+
+    /** How the file must write {@code name} as a key. */
+    static String key(String name) {
+        return name.matches("[\\w-]+") ? name : Json.toSingleLine(name);
     }
 
     private boolean isBest(TomlValue value) {
@@ -88,19 +101,35 @@ final class RulesFile {
         return value.string().equals("best");
     }
 
+    /** A hash without quotes could be read as a number, and lose its leading zeros. */
+    private String attempt(TomlValue value) {
+        if (!value.node().isString() || value.string().isBlank()) {
+            throw value.mistake(
+                    "name a commit, a tag or an upload in quotes, for example: " + value.key() + " = \"3f2a9c1\"");
+        }
+        return value.string().strip();
+    }
+
     private Map<String, Double> daysByUpload(TomlValue value) {
         return value.node().isObject() ? table(value, this::amount) : Map.of(GradingRules.ANY_UPLOAD, amount(value));
     }
 
     private LateRule late(TomlValue late) {
-        keys(late, "percent-per-day", "free-days", "max-days");
+        keys(late, "percent-per-day", "free-days", "max-days", "canvas-deducts");
+        TomlValue canvas = late.get("canvas-deducts");
+        if (!canvas.isMissing() && !canvas.node().isBoolean()) {
+            throw canvas.mistake("canvas-deducts must be true or false, without quotes");
+        }
         Function<String, Double> amount = key -> late.get(key).isMissing() ? null : amount(late.get(key));
         Double percent = amount.apply("percent-per-day");
         if (percent != null && percent > 100) {
             throw late.get("percent-per-day").mistake("percent-per-day must be at most 100");
         }
         return new LateRule(
-                percent, Objects.requireNonNullElse(amount.apply("free-days"), 0.0), amount.apply("max-days"));
+                percent,
+                Objects.requireNonNullElse(amount.apply("free-days"), 0.0),
+                amount.apply("max-days"),
+                canvas.isMissing() ? null : canvas.node().asBoolean());
     }
 
     private List<Correction> corrections(TomlValue all) {

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the facts give for one student and assignment, beside what was returned.
@@ -20,7 +22,9 @@ import java.util.Objects;
  * @param left the free days that it leaves for later assignments
  * @param entry what the record would store for it; null if it is open
  * @param returned null if no command has written this grade
- * @param isNewWork false if the attempt has already counted for a returned grade, for example that of a new team
+ * @param isNewWork false if the attempt has already counted for a returned grade, for example that of a new team, or
+ *     if it is a commit that claims to be in time
+ * @param offer the standing if the instructor consents to late commits; null unless it is better, or may be
  */
 public record Standing(
         LabGrade computed,
@@ -29,9 +33,37 @@ public record Standing(
         FreeDays left,
         ReturnedGrade entry,
         ReturnedGrade returned,
-        boolean isNewWork) {
+        boolean isNewWork,
+        Standing offer) {
     Standing beside(ReturnedGrade old, boolean isNew) {
-        return new Standing(computed, choice, toGrade, left, entry, old, isNew);
+        return new Standing(computed, choice, toGrade, left, entry, old, isNew, offer);
+    }
+
+    Standing offering(Standing better) {
+        List<Attempt> all = Stream.concat(toGrade.stream(), better.toGrade.stream())
+                .distinct()
+                .toList();
+        return new Standing(computed, choice, all, left, entry, returned, isNewWork, better);
+    }
+
+    /** Whether a late commit is known to be better, and waits for the instructor's consent. */
+    public boolean hasOffer() {
+        return offer != null && offer.entry != null && entry != null;
+    }
+
+    /** The change that the instructor can accept: a better late commit, or else the computed grade in place of a held one. */
+    public Optional<Standing> proposal() {
+        return hasOffer()
+                ? Optional.of(offer.beside(isHeld() ? returned : entry, false))
+                : Optional.of(this).filter(Standing::isHeld);
+    }
+
+    /** What {@code [attempts]} would call the attempt that counts until the {@link #proposal} is accepted, if that has another one. */
+    public Optional<String> nameOfKeptAttempt() {
+        return proposal()
+                .filter(change -> change.entry != null && !Objects.equals(change.returned.code(), change.entry.code()))
+                .map(change -> change.returned.attempt())
+                .map(attempt -> attempt.names().get(0));
     }
     /** Whether its attempt is that of one of these {@code submissions}. */
     public boolean isOfAny(Collection<String> submissions) {
@@ -41,6 +73,11 @@ public record Standing(
     /** Whether stored code, or an upload that this machine has failed to read, still needs a verdict. */
     public boolean lacksVerdict() {
         return toGrade.stream().anyMatch(attempt -> choice.attempts().contains(attempt) && !attempt.isUnreadable());
+    }
+
+    /** Whether a command has written this grade to a file. */
+    public boolean wasReturned() {
+        return returned != null;
     }
 
     /** Whether the returned grade stays until the instructor accepts the computed one. */
@@ -53,19 +90,27 @@ public record Standing(
         return returned != null && (isHeld() || !returned.cell().equals(computed.text()));
     }
 
-    /** Whether accepting the computed grade would put another result beneath a correction that adds points. */
+    /** Whether the {@link #proposal} would put another result beneath a correction that adds points. */
     public boolean replacesCorrectedResult() {
-        return isHeld() && computed.hasAddedPoints() && (entry == null || !returned.hasResultOf(entry));
+        return computed.hasAddedPoints()
+                && proposal()
+                        .filter(change -> change.entry == null || !change.returned.hasResultOf(change.entry))
+                        .isPresent();
     }
 
     /** The change and its reason, such as {@code 80 -> 70 (1 day late: -10%)}. */
     public String change() {
-        return returned.cell() + " -> " + (computed.isOpen() ? "open" : computed.text()) + " (" + reason() + ")";
+        return changeFrom(returned.cell());
+    }
+
+    /** The same for a grade that the table shows as {@code cell}, with today's corrections. */
+    String changeFrom(String cell) {
+        return cell + " -> " + (computed.isOpen() ? "open" : computed.text()) + " (" + reason() + ")";
     }
 
     private String reason() {
-        Attempt old = returned.attempt();
-        Attempt now = choice == null ? null : choice.attempt();
+        Attempt old = returned.attempt() == null || returned.attempt().lacksWork() ? null : returned.attempt();
+        Attempt now = choice == null || (old == null && choice.attempt().lacksWork()) ? null : choice.attempt();
         if (computed.isSet()) {
             return computed.remarks().getLast();
         } else if (old == null && now != null) {

@@ -102,7 +102,7 @@ class DownloadContentsPropertyTest {
                 contents = DownloadContents.byRoster(
                         opened,
                         new StudentIndex(roster),
-                        new AssignedFiles(List.of(), Map.of(), Map.of()),
+                        new AssignedFiles(List.of(), Map.of(), Map.of(), Repositories.NONE, List.of()),
                         new UploadReader("download", Scope.of(folder, "lab1"), Instant.EPOCH));
             }
 

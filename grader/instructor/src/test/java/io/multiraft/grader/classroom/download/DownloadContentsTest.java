@@ -79,7 +79,7 @@ class DownloadContentsTest {
             return DownloadContents.byRoster(
                     download,
                     index,
-                    new AssignedFiles(List.of(), assigned, Map.of()),
+                    new AssignedFiles(List.of(), assigned, Map.of(), Repositories.NONE, List.of()),
                     new UploadReader("download", Scope.of(folder.resolve("home"), "lab1"), Instant.EPOCH));
         }
     }

@@ -156,7 +156,8 @@ class RulesFileTest {
         GradeTable table = table("");
         assertThat(TextTable.csv(table))
                 .startsWith("\uFEFFstudent,name,lab1,total,remarks\r\n0020270001,王小明,100,100,\r\n");
-        assertThat(new Gradebook(table, new GradebookRequest(null, null, null, null, row -> false)).csv())
+        assertThat(new Gradebook(table, GradingRules.NONE, new GradebookRequest(null, null, null, null, row -> false))
+                        .csv())
                 .startsWith("\uFEFF学号,姓名,小组,lab1,total\r\n")
                 .contains("0020270002,'=李华,,100,100");
         try (var workbook = new ReadableWorkbook(new ByteArrayInputStream(XlsxTable.of(table)))) {
