@@ -6,7 +6,6 @@ import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.download.Repository;
-import io.multiraft.grader.classroom.table.GradingRules.LateRule;
 import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.text.Text;
 import java.time.ZonedDateTime;
@@ -81,7 +80,7 @@ final class CandidateSearch {
     }
 
     private boolean needsConsent(String key, Choice choice) {
-        return lateness.ruleFor(key, choice) == LateRule.WITHOUT_CONSENT
+        return lateness.ruleFor(key, choice).needsConsent()
                 && !lateness.windowOf(key, choice, deadlines.of(key)).equals(0.0);
     }
 

@@ -74,7 +74,7 @@ final class Candidates {
         lateness.delays(key, found.candidates()).forEach((each, delay) -> {
             LateRule rule = lateness.ruleFor(key, each);
             all.add(
-                    rule == LateRule.WITHOUT_CONSENT && isAccepted.test(each)
+                    rule.needsConsent() && isAccepted.test(each)
                             ? candidate(key, each, Delay.of(delay.days(), delay.remark()), LateRule.NONE, open)
                             : candidate(key, each, delay, rule, open));
         });
@@ -151,7 +151,7 @@ final class Candidates {
 
     /** Whether a late commit is among the candidates that cannot count without the instructor's consent. */
     boolean lacksConsent() {
-        return all.stream().anyMatch(each -> each.rule() == LateRule.WITHOUT_CONSENT && each.percentKept() == 0);
+        return all.stream().anyMatch(each -> each.rule().needsConsent() && each.percentKept() == 0);
     }
 
     /** The attempts that have to be read or graded before the grade is known, the most promising first. */

@@ -61,12 +61,14 @@ public record GradingRules(
      * @param freeDays number of late days without a penalty that each student has, for all labs together
      * @param maxDays a submission that is late by more than this many days gets no points; null for no limit
      * @param canvasDeducts whether Canvas has a late policy of its own; null until the instructor has said so
+     * @param needsConsent whether it is the rule {@link #WITHOUT_CONSENT}
      */
-    public record LateRule(Double percentPerDay, double freeDays, Double maxDays, Boolean canvasDeducts) {
-        static final LateRule NONE = new LateRule(null, 0, null, null);
+    public record LateRule(
+            Double percentPerDay, double freeDays, Double maxDays, Boolean canvasDeducts, boolean needsConsent) {
+        static final LateRule NONE = new LateRule(null, 0, null, null, false);
 
         /** The rule for commits if none is set. No platform has accepted a late one, so it earns nothing without consent. */
-        static final LateRule WITHOUT_CONSENT = new LateRule(null, 0, 0.0, null);
+        static final LateRule WITHOUT_CONSENT = new LateRule(null, 0, 0.0, null, true);
 
         /** Whether it says what being late costs. */
         boolean isSet() {

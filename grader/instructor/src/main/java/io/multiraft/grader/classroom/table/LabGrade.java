@@ -187,7 +187,7 @@ public record LabGrade(
         if (delay.days() == 0) {
             return grade;
         }
-        if (rule == LateRule.WITHOUT_CONSENT) {
+        if (rule.needsConsent()) {
             return grade.with(0, Text.of("feedback.late-without-consent", delay.text()));
         }
         double percent = rule.percent(delay.days(), freeDaysUsed);

@@ -129,7 +129,8 @@ final class RulesFile {
                 percent,
                 Objects.requireNonNullElse(amount.apply("free-days"), 0.0),
                 amount.apply("max-days"),
-                canvas.isMissing() ? null : canvas.node().asBoolean());
+                canvas.isMissing() ? null : canvas.node().asBoolean(),
+                /* needsConsent= */ false);
     }
 
     private List<Correction> corrections(TomlValue all) {
