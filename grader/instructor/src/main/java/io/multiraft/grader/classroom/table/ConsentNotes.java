@@ -52,7 +52,8 @@ public final class ConsentNotes {
                 ? "; a correction in points was meant for the old result, so only --accept-changes="
                         + ShellWords.quoted(row.name()) + " adds them to the new one"
                 : "";
-        return UntrustedText.printable(reason + row.proposalIn(lab) + rejection + correction);
+        String other = standing.hasOffer() && standing.isHeld() ? "; without that commit, " + row.changeIn(lab) : "";
+        return UntrustedText.printable(reason + row.proposalIn(lab) + other + rejection + correction);
     }
 
     private static Optional<String> aboutUngradedCommits(GradeTable table, String lab) {
