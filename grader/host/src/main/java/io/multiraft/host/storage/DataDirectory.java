@@ -33,6 +33,9 @@ final class DataDirectory implements AutoCloseable {
     /** Name of the directory of LevelDB. */
     static final String DATABASE = "db";
 
+    /** Name of the directory of the write-ahead log. */
+    static final String LOG = "log";
+
     /** Hidden files, and what operating systems put into a new volume or a folder that somebody has looked at. */
     static final Pattern SYSTEM_FILE = Pattern.compile(
             "(?i)\\..*|lost\\+found|System Volume Information|\\$RECYCLE\\.BIN|Thumbs\\.db|desktop\\.ini|@eaDir|#recycle");
@@ -50,6 +53,7 @@ final class DataDirectory implements AutoCloseable {
     private final String key;
     private int dataFormat;
     private Optional<Rescue> rescue = Optional.empty();
+    private boolean isDamaged;
 
     /** See {@link DirectoryCopy#open}. */
     record Rescue(ByteString placeholder, Consumer<Damage> onDamage) {}
@@ -119,7 +123,7 @@ final class DataDirectory implements AutoCloseable {
 
     /** The directory of the write-ahead log. */
     Path logPath() {
-        return path.resolve("log");
+        return path.resolve(LOG);
     }
 
     /** Syncs the directory of LevelDB, so that newly created files are found after a power failure. */
@@ -165,6 +169,27 @@ final class DataDirectory implements AutoCloseable {
      */
     void report(Damage damage) throws DataDirectoryException {
         rescue.orElseThrow(() -> corrupt(damage.problem())).onDamage().accept(damage);
+        isDamaged = true;
+    }
+
+    /**
+     * Like {@link #report}, for the {@code evidence} that a {@link HistoryCheck} has found. Writes that other damage has
+     * destroyed leave the same gaps, so a rescue ignores it then.
+     */
+    void reportTwoHistories(String evidence) throws DataDirectoryException {
+        if (rescue.isEmpty()) {
+            throw hasTwoHistories(path, evidence);
+        } else if (!isDamaged) {
+            report(Damage.ofWrites("the directory has files from two different times, and " + evidence));
+        }
+    }
+
+    static DataDirectoryException hasTwoHistories(Path path, String evidence) {
+        return new DataDirectoryException(
+                path,
+                "has files from two different times (" + evidence + "), as if a backup had been unpacked or copied over"
+                        + " it. Nothing was changed. To restore a backup, stop all servers, move all their directories"
+                        + " or the cluster's folder aside, and only then unpack the backup.");
     }
 
     /** An exception that says that the content of this directory is corrupt. */

@@ -38,6 +38,7 @@ final class LevelDbFileChecker {
     private final NavigableMap<Long, Path> logs;
     private final NavigableMap<Long, Path> tables;
     private final EngineRecords engineRecords = new EngineRecords();
+    private final HistoryCheck history = new HistoryCheck();
 
     /** The lengths that files have without the zeros or the torn record at their end. */
     private final Map<Path, Long> validLengths = new TreeMap<>();
@@ -64,17 +65,23 @@ final class LevelDbFileChecker {
     /**
      * Checks all files. Changes none, except in a rescue.
      *
-     * @throws DataDirectoryException if a file is corrupt or missing
+     * @param trustsManifest false in a rescue if the manifest may be that of a backup
+     * @throws DataDirectoryException if a file is corrupt or missing, or belongs to another time
      */
-    static LevelDbFileChecker check(DataDirectory directory) throws IOException, DataDirectoryException {
+    static LevelDbFileChecker check(DataDirectory directory, boolean trustsManifest) throws IOException, DataDirectoryException {
         SyncedFiles.createFolder(directory.databasePath());
         LevelDbFileChecker checker = new LevelDbFileChecker(directory);
         if (!checker.isNew) {
-            checker.checkManifest();
+            if (trustsManifest) {
+                checker.checkManifest();
+            } else {
+                checker.replaceManifest();
+            }
             for (Manifest.Table table : checker.manifest.tables()) {
                 checker.checkTable(table);
             }
             checker.checkLogs();
+            checker.checkHistory();
         }
         return checker;
     }
@@ -112,9 +119,13 @@ final class LevelDbFileChecker {
         }
     }
 
-    /** A rescue goes on with all tables and logs. Their sequence numbers tell which version of a key is the newest. */
     private void reportLostManifest(String problem) throws IOException, DataDirectoryException {
         directory.report(Damage.ofWrites(problem));
+        replaceManifest();
+    }
+
+    /** A rescue goes on with all tables and logs. Their sequence numbers tell which version of a key is the newest. */
+    private void replaceManifest() throws IOException {
         hasLostManifest = true;
         manifest = Manifest.empty();
         manifestFile = folder.firstManifest();
@@ -165,8 +176,9 @@ final class LevelDbFileChecker {
                 .count();
     }
 
-    private void readBatch(byte[] record) throws IOException {
+    private void readBatch(Path log, byte[] record) throws IOException {
         List<InternalEntry> entries = LevelDbBatch.decode(record);
+        history.addBatch(log, entries);
         engineRecords.addBatch(entries);
         tombstones += countTombstones(entries);
     }
@@ -198,7 +210,7 @@ final class LevelDbFileChecker {
     private boolean checkLog(Path path, boolean mayBeTorn) throws IOException, DataDirectoryException {
         try (LogReader reader = LogReader.openMemoryMapped(path)) {
             for (Optional<byte[]> next = reader.nextRecord(); next.isPresent(); next = reader.nextRecord()) {
-                readBatch(next.get());
+                readBatch(path, next.get());
             }
             LogFile.Tail tail = reader.skipToTail();
             if (tail == LogFile.Tail.CLEAN || (tail == LogFile.Tail.TORN && mayBeTorn)) {
@@ -211,13 +223,23 @@ final class LevelDbFileChecker {
         return true;
     }
 
+    private void checkHistory() throws IOException, DataDirectoryException {
+        List<Path> unlistedTables = tables.values().stream()
+                .filter(table -> LevelDbFolder.isUnlistedTable(table, manifest))
+                .toList();
+        Optional<String> evidence = history.findForeignWrites(manifest, unlistedTables);
+        if (evidence.isPresent()) {
+            directory.reportTwoHistories(evidence.get());
+        }
+    }
+
     private void keepIntactRecords(Path log) throws IOException {
         ByteArrayOutputStream kept = new ByteArrayOutputStream();
         try (LogReader reader = LogReader.openMemoryMapped(log)) {
             for (Optional<byte[]> next = reader.nextIntactRecord();
                     next.isPresent();
                     next = reader.nextIntactRecord()) {
-                readBatch(next.get());
+                readBatch(log, next.get());
                 ByteBuffer encoded = LogFile.encode(next.get(), kept.size());
                 kept.write(encoded.array(), encoded.arrayOffset(), encoded.limit());
             }

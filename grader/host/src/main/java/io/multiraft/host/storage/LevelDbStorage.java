@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import java.io.Closeable;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
@@ -184,8 +185,8 @@ public final class LevelDbStorage implements DurableStorage {
      *
      * @param warnings receives warnings for the user, each a single line, for example that an incomplete write was
      *     discarded
-     * @throws DataDirectoryException if the directory is in use, belongs to another node or program, is corrupt, or has
-     *     a newer format; its data is not changed in this case
+     * @throws DataDirectoryException if the directory is in use, belongs to another node or program, is corrupt, has
+     *     files from two different times, or has a newer format; its data is not changed in this case
      */
     public static LevelDbStorage open(Path path, NodeIdentity identity, Consumer<String> warnings)
             throws DataDirectoryException {
@@ -201,6 +202,26 @@ public final class LevelDbStorage implements DurableStorage {
         try {
             return FormatFile.read(path).map(format -> NodeIdentity.parse(format.owner()));
         } catch (IOException | IllegalArgumentException e) {
+            throw new DataDirectoryException(path, "cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Makes those checks of {@link #open} that are quick. Writes nothing. A process with several servers calls it for all
+     * of them first, so that one refused directory does not leave the others changed.
+     *
+     * @throws DataDirectoryException if the directory is in use, has files from two different times, or has a newer format
+     */
+    public static void requireUsable(Path path) throws DataDirectoryException {
+        if (ownerOf(path).isEmpty()) {
+            return;
+        }
+        try (Closeable _ = DataDirectory.lockForReading(path)) {
+            Optional<String> outdatedFile = HistoryCheck.findOutdatedFile(path);
+            if (outdatedFile.isPresent()) {
+                throw DataDirectory.hasTwoHistories(path, outdatedFile.get());
+            }
+        } catch (IOException e) {
             throw new DataDirectoryException(path, "cannot be read: " + e.getMessage(), e);
         }
     }

@@ -115,6 +115,11 @@ final class Manifest {
         return numbers.getOrDefault(LOG_NUMBER, 0L);
     }
 
+    /** The sequence number of the last write before the last edit. */
+    long lastSequence() {
+        return numbers.get(LAST_SEQUENCE);
+    }
+
     /** Whether the log with {@code number} is still needed. */
     boolean needsLog(long number) {
         return number >= logNumber() || number == numbers.getOrDefault(PREVIOUS_LOG_NUMBER, 0L);

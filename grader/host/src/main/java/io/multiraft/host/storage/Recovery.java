@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,16 +14,22 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
  * Opens the storage in a data directory, in whatever state a crash has left it. The order matters:
  *
  * <ol>
- *   <li>All files are checked, so that a damaged directory stays as it is.
- *   <li>Leftovers are removed, which also works on a full disk.
+ *   <li>All files are checked, so that a directory stays as it is if it is damaged, or has files from two different
+ *       times ({@link HistoryCheck}).
+ *   <li>Leftovers are removed, which also works on a full disk. The checks have shown that the other files have all
+ *       their writes.
  *   <li>A directory of an earlier format is marked, and then its tables are merged.
  *   <li>LevelDB is opened, and the write-ahead log is replayed.
  * </ol>
  */
 record Recovery(DataDirectory directory, LevelDbStorage.Limits limits, Consumer<String> warnings) {
     LevelDbStorage open(DBFactory factory, Background background) throws IOException, DataDirectoryException {
+        Optional<String> outdatedFile = HistoryCheck.findOutdatedFile(directory.path());
+        if (outdatedFile.isPresent()) {
+            directory.reportTwoHistories(outdatedFile.get());
+        }
         WriteAheadLogRecovery segments = WriteAheadLogRecovery.read(directory, warnings);
-        LevelDbFileChecker files = LevelDbFileChecker.check(directory);
+        LevelDbFileChecker files = LevelDbFileChecker.check(directory, /* trustsManifest= */ outdatedFile.isEmpty());
         EngineRecords records = files.engineRecords();
         segments.requireSegmentsFrom(records.checkpoint());
         ValueFiles.check(directory, records.valueFiles());

@@ -40,7 +40,7 @@ final class WriteAheadLog implements AutoCloseable {
 
     /**
      * Ending of the "next file", which is preallocated and later becomes the next segment. The number in its name tells
-     * recovery which segment must be the last.
+     * recovery which segment must be the last, and reveals the files of a backup ({@link HistoryCheck}).
      */
     static final String NEXT_SUFFIX = ".next";
 
@@ -140,8 +140,13 @@ final class WriteAheadLog implements AutoCloseable {
         return String.format(Locale.ROOT, "%010d", number) + SEGMENT_SUFFIX;
     }
 
+    /** Name of the file that will become a segment. */
+    static String nextFileName(long number) {
+        return fileName(number).replace(SEGMENT_SUFFIX, NEXT_SUFFIX);
+    }
+
     private Path nextFile(long number) {
-        return folder.resolve(fileName(number).replace(SEGMENT_SUFFIX, NEXT_SUFFIX));
+        return folder.resolve(nextFileName(number));
     }
 
     /** Number of the current segment. */

@@ -231,11 +231,11 @@ class DataDirectoryTest {
     void aLeftoverOldSegmentIsIgnoredUnlessTheNextOneContradictsIt() throws Exception {
         createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
         assertThat(segments().get(0).getFileName().toString()).isGreaterThan("0000000002.log");
-        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Background.THREADS).close();
+        createEmptySegment(1, 0);
         // The header of segment 2 wrongly says that segment 1 ends at byte 77.
-        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 2, 77, Background.THREADS).close();
+        createEmptySegment(2, 77);
         assertRefused("is corrupt: log/0000000001.log ends at byte 23 instead of 77");
-        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Background.THREADS).close();
+        createEmptySegment(1, 0);
         Files.delete(folder.resolve("log/0000000002.log"));
         assertRecordCount(MANY_RECORDS);
         open().close();
@@ -334,6 +334,13 @@ class DataDirectoryTest {
         }
         TestFiles.copy(original, folder);
         storage.close();
+    }
+
+    /** Creates a segment that a crash has kept from being removed. Its preallocated successor is long gone. */
+    private void createEmptySegment(long number, int previousEnd) throws IOException {
+        Path log = folder.resolve("log");
+        new WriteAheadLog(log, SMALL_SEGMENT_BYTES, number, previousEnd, Background.THREADS).close();
+        Files.delete(log.resolve(WriteAheadLog.nextFileName(number + 1)));
     }
 
     private void assertRecordCount(long expected) throws Exception {

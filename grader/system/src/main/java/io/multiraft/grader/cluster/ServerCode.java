@@ -92,7 +92,7 @@ public final class ServerCode {
         List<CodeRecord> records = new ArrayList<>();
         try {
             for (Path directory : directories) {
-                LevelDbStorage.ownerOf(directory); // a single one of a newer format must not leave the others migrated
+                LevelDbStorage.requireUsable(directory);
             }
             for (Path directory : directories) {
                 records.add(CodeRecord.of(directory, notices));
