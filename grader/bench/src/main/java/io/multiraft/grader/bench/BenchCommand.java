@@ -119,7 +119,8 @@ public final class BenchCommand extends Subcommand {
     }
 
     private Duration warmUp() {
-        return Duration.ofSeconds(Objects.requireNonNullElse(warmUpSeconds, against == null ? 5 : 30));
+        return Duration.ofSeconds(
+                Objects.requireNonNullElse(warmUpSeconds, against == null ? 5 : WarmUp.DEFAULT_LIMIT_SECONDS));
     }
 
     private int measureRunningCluster() {
@@ -252,8 +253,10 @@ public final class BenchCommand extends Subcommand {
     private int compare() {
         line(
                 err(),
-                "starting the servers; the comparison then takes %d s",
-                2 * (warmUp().toSeconds() + (long) rounds * seconds));
+                "starting the servers; each system is warmed up until its rate is level, for at most %d s,"
+                        + " and the rounds then take %d s",
+                warmUp().toSeconds(),
+                2L * rounds * seconds);
         try (TemporaryCluster otherCluster = new TemporaryCluster(against.label());
                 LoadClients other = against.start(otherCluster, Duration.ofSeconds(timeout));
                 TemporaryCluster labsCluster = new TemporaryCluster("labs");
@@ -271,12 +274,13 @@ public final class BenchCommand extends Subcommand {
     }
 
     private Comparison measureInTurns(LoadGenerator labs, LoadGenerator other) {
+        WarmUp labsWarmUp = warmUp("labs", labs);
+        WarmUp otherWarmUp = warmUp(against.label(), other);
         List<Comparison.Round> results = new ArrayList<>();
         Duration measured = Duration.ofSeconds(seconds);
         for (int number = 1; number <= rounds; number++) {
-            Duration warmUp = number == 1 ? warmUp() : Duration.ZERO;
             Comparison.Round round = new Comparison.Round(
-                    labs.measure(warmUp, measured, NO_MOVES), other.measure(warmUp, measured, NO_MOVES));
+                    labs.measure(Duration.ZERO, measured, NO_MOVES), other.measure(Duration.ZERO, measured, NO_MOVES));
             line(
                     err(),
                     "round %d: labs %s; %s %s",
@@ -286,7 +290,12 @@ public final class BenchCommand extends Subcommand {
                     round.other().summary());
             results.add(round);
         }
-        return new Comparison(against.label(), results);
+        return new Comparison(against.label(), labsWarmUp, otherWarmUp, results);
+    }
+
+    private WarmUp warmUp(String name, LoadGenerator load) {
+        line(err(), "warming up %s", name);
+        return WarmUp.run(warmUp(), time -> load.measure(Duration.ZERO, time, NO_MOVES));
     }
 
     private void printMoved(Map<Integer, Double> slowestByBucket, Set<Integer> moved) {

@@ -6,9 +6,11 @@ import java.io.PrintWriter;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * The results of this project and of another system under the same load. The systems take turns, so that changes in
@@ -16,20 +18,21 @@ import java.util.function.ToDoubleFunction;
  *
  * @param against name of the other system
  */
-public record Comparison(String against, List<Round> rounds) {
+public record Comparison(String against, WarmUp labsWarmUp, WarmUp otherWarmUp, List<Round> rounds) {
     /** One measurement of each system. */
     public record Round(LoadReport labs, LoadReport other) {}
 
     /** The first error of any command, with the name of its system. */
     Optional<String> firstError() {
-        return firstError("labs", Round::labs).or(() -> firstError(against, Round::other));
+        return firstError("labs", labsWarmUp, Round::labs).or(() -> firstError(against, otherWarmUp, Round::other));
     }
 
-    private Optional<String> firstError(String name, Function<Round, LoadReport> system) {
-        return rounds.stream()
-                .map(system)
-                .filter(report -> report.errors() > 0)
-                .map(report -> name + ": " + report.firstError())
+    private Optional<String> firstError(String name, WarmUp warmUp, Function<Round, LoadReport> system) {
+        return Stream.concat(
+                        Stream.of(warmUp.firstError()),
+                        rounds.stream().map(system).map(LoadReport::firstError))
+                .filter(Objects::nonNull)
+                .map(error -> name + ": " + error)
                 .findFirst();
     }
 
@@ -40,6 +43,8 @@ public record Comparison(String against, List<Round> rounds) {
         printRow(out, "p50 ms", "%10.2f", LoadReport::p50);
         printRow(out, "p99 ms", "%10.2f", LoadReport::p99);
         printRow(out, "p99.9 ms", "%10.2f", LoadReport::p999);
+        out.println(labsWarmUp.describe("labs"));
+        out.println(otherWarmUp.describe(against));
         firstError().ifPresent(error -> out.println("first error of " + error));
     }
 
