@@ -116,7 +116,7 @@ class FlowControlTest {
     @Test
     void theConnectionNoticesWithoutCommandsThatItsOwnClusterIsBack() {
         List.of(A, B).forEach(flow::streamClosed);
-        cluster.noteFailure(A, RequiredCluster.refusal(Path.of("other")).asException());
+        cluster.noteFailure(A, RequiredCluster.refusal(Path.of("other")));
         timer.run();
         assertThat(cluster.problem()).get().asString().startsWith("another cluster answers at a");
 

@@ -15,6 +15,8 @@ import io.multiraft.host.transport.Caller;
 import io.multiraft.node.Address;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
+import io.multiraft.service.Application;
+import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceFactory;
 import io.multiraft.service.ServiceOptions;
 import java.util.List;
@@ -42,10 +44,13 @@ public record ConfigLayers(RaftFactory raft, ServiceFactory service, ConfigFacto
     /** Like {@link #define(int, List, ServiceOptions, int)}, also for a server that joins a running group. */
     public ServerDefinition define(GroupPosition position, ServiceOptions options, int nBuckets) {
         RaftAccess access = new RaftAccess(raft, position);
-        ConfigServer server = new ConfigServer(
-                service.create(access, position.membersWithSelf(), config.create(nBuckets), options), nBuckets);
+        Application<ConfigCommand> application = config.create(nBuckets);
+        ReplicatedService replicated = service.create(access, position.membersWithSelf(), application, options);
+        ConfigServer server = new ConfigServer(replicated, nBuckets);
+        AppliedConfigs configs = new AppliedConfigs(application, replicated, nBuckets);
         NodeIdentity identity = new NodeIdentity(KIND, Integer.toString(position.id()));
-        return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status)
+        return ServerDefinition.groupMember(identity, access, SERVICES, configs.watching(server), server::status)
+                .withFormerGroups(configs)
                 .withRules(RequestRules.NONE.with(ConfigServiceGrpc.getDoCommandMethod(), ConfigLayers::admitCommand));
     }
 

@@ -50,6 +50,7 @@ public record KvLayers(RaftFactory raft, ServiceFactory service, KvStoreFactory 
     /** Clients without an id get no session. In a shared one, the command of one would pass for a retry of another. */
     private static KvRequest admitCommand(KvRequest request, Caller caller) throws StatusException {
         RequestRules.requireCommand(request.hasCommand(), request.getSequence());
+        RequestRules.requireSessionForAppend(request.getCommand(), request.getClientId(), request.getSequence());
         return request.getClientId() == 0 ? request.toBuilder().clearSequence().build() : request;
     }
 }

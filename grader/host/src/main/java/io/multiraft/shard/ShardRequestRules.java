@@ -31,6 +31,7 @@ final class ShardRequestRules {
     /** Clients without an id get no session. In a shared one, the command of one would pass for a retry of another. */
     private static ShardRequest admitCommand(ShardRequest request, Caller caller) throws StatusException {
         RequestRules.requireCommand(request.hasCommand(), request.getSequence());
+        RequestRules.requireSessionForAppend(request.getCommand(), request.getClientId(), request.getSequence());
         return request.getClientId() == 0 ? request.toBuilder().clearSequence().build() : request;
     }
 

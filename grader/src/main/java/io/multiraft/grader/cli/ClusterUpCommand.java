@@ -20,14 +20,20 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.Code;
 import io.multiraft.host.transport.Routes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** Starts all servers of a cluster in this process, and the page that shows them. */
@@ -40,6 +46,8 @@ final class ClusterUpCommand extends Subcommand {
 
     /** Leaves enough ports for the three config servers and the largest possible groups. */
     private static final int MAX_FIRST_PORT = MAX_PORT - 3 - MAX_GROUPS * MAX_REPLICAS;
+
+    private static final Set<String> OPTIONS_OF_SHAPE = Set.of("--groups", "--replicas", "--buckets", "--port");
 
     @Option(names = "--groups", paramLabel = "N")
     private Integer groups;
@@ -115,11 +123,14 @@ final class ClusterUpCommand extends Subcommand {
             if (cluster.isSharded()) {
                 printLine(ConfigTable.format(cluster.joinGroupsIfNew()));
             }
+            RunningCluster running = new RunningCluster(cluster, code, foreground, parsedRoutes);
+            Function<List<Layer>, Implementations> clientCode = client -> loadClient(client.getFirst(), code);
+            ClusterPage.deleteKeysOfEarlierLoads(running, clientCode);
             printLine(Text.format("cluster.running"));
             printLine(Text.format("cluster.first-command")
-                    + folder().map(path -> " --data " + path).orElse(""));
-            RunningCluster running = new RunningCluster(cluster, code, foreground, parsedRoutes);
-            page.map(each -> each.serve(running, clientLayers -> loadClient(clientLayers.get(0), code), folder()))
+                    + folder().map(path -> " --data " + ShellWords.quoted(path.toString()))
+                            .orElse(""));
+            page.map(each -> each.serve(running, clientCode, folder(), restartCommand()))
                     .ifPresent(address -> printLine(Text.format("clusterpage.address", address.toString())));
             foreground.awaitStopped();
         }
@@ -166,11 +177,32 @@ final class ClusterUpCommand extends Subcommand {
         return cluster;
     }
 
+    /** This command without the options that only describe a new cluster. The page may add groups. */
+    private String restartCommand() {
+        StringJoiner command = new StringJoiner(" ").add("./lab cluster up");
+        for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
+            if (option.arity().max() == 0) {
+                command.add(option.longestName());
+            } else if (!OPTIONS_OF_SHAPE.contains(option.longestName())) {
+                option.originalStringValues()
+                        .forEach(value -> command.add(option.longestName()).add(ShellWords.quoted(value)));
+            }
+        }
+        return command.toString();
+    }
+
+    /** If the options choose the servers' code for the client, too, it is the version that they run. */
     private Implementations loadClient(Layer client, ServerCode servers) {
+        if (raftOnly) {
+            return RaftOnlyClient.implementations();
+        }
         Layer server = client == Layer.KV_CLIENT ? Layer.KV : Layer.SHARD;
-        return raftOnly
-                ? RaftOnlyClient.implementations()
-                : new RepositoryClients(layers).load(client, Optional.of(servers.codeOf(server)));
+        Optional<Code> ofServers = Optional.of(servers.codeOf(server));
+        RepositoryClients clients = new RepositoryClients(layers);
+        return layers.choice().of(client).equals(layers.choice().of(server))
+                        && !layers.choice().overrides().containsKey(client)
+                ? clients.loadByDefault(client, ofServers)
+                : clients.load(client, ofServers);
     }
 
     private static OptionalInt optional(Integer number) {

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -217,11 +219,57 @@ class ClusterPageTest {
 
         cluster.terminate();
         browser.await("#problem:not(:empty)");
-        assertThat(browser.text("#problem")).startsWith("The cluster has been stopped");
+        assertThat(browser.text("#problem"))
+                .startsWith("The cluster has been stopped")
+                .endsWith("./lab cluster up --impl reference --data " + data());
         assertThat(browser.isOnScreen("#problem")).isTrue();
         assertThat(browser.texts(".server:is(.down, .leader), .tile.serving, #result .waiting"))
                 .isEmpty();
         assertThat(browser.texts("#result li")).hasSize(12);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aGroupThatIsDownGetsNoBucketAndKeepsNoKeyOfTheLoadAfterTheNextStart() throws Exception {
+        requireBrowser();
+        Path data = folder.resolve("my cluster");
+        LabProcess cluster = servers.start("cluster up --port 0 --replicas 1 --buckets 4", data);
+        assertThat(cluster.awaitLine("kv put greeting")).endsWith("--data '" + data + "'");
+        open(cluster);
+        assertThat(browser.texts("#latency .key span")).containsExactly("median", "99th percentile");
+        act("[data-action=load]");
+        awaitWritesReadBack();
+        act("[data-gid='2'] [data-action=crash]");
+        act("[data-action=load]");
+
+        browser.click("[data-gid='1'] .tile");
+        awaitOutcomeOf("[data-action=move]");
+        assertThat(browser.text("#result li.failed")).contains("group 2 would get buckets", "nothing was changed");
+        browser.click("[data-gid='2'] .tile");
+        awaitOutcomeOf("[data-action=move]");
+        assertThat(browser.text("#result li.warning")).contains("Version 2", "(group 2)");
+
+        browser.evaluate("Object.assign(document.querySelector('[name=value]'), {value: '\\ud83d'})"
+                + ".dispatchEvent(new Event('input', {bubbles: true}))");
+        awaitOutcomeOf("[value=put]");
+        assertThat(browser.text("#result li.failed")).contains("nothing was sent");
+
+        signal("-STOP", cluster);
+        browser.click("[value=get]");
+        browser.await("#result li.waiting");
+        signal("-CONT", cluster);
+        cluster.terminate();
+
+        assertThat(servers.start("cluster up --groups 0", data).errorLine(2)).contains("has 2 groups");
+        servers.up("--no-page", data);
+        Polling polling = new Polling();
+        while (!outputOf("kv keys --impl reference", "--data=" + data).isEmpty()) {
+            polling.pause("keys of the load are left");
+        }
+    }
+
+    private static void signal(String name, LabProcess process) throws Exception {
+        new ProcessBuilder("kill", name, Long.toString(process.pid())).start().waitFor();
     }
 
     @Test

@@ -17,9 +17,11 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -95,6 +97,71 @@ class ServerDefaultsTest {
         assertThat(again.err())
                 .anySatisfy(line -> assertThat(line).contains("using the code that has written", "renamed"));
         assertThat(outputOf("kv get k", "--data=" + moved)).isEqualTo("stored\n");
+    }
+
+    @Test
+    void dataInsideARepositoryBelongsToACopyOfThatRepository() throws Exception {
+        Path original = repository("original");
+        LabProcess cluster = up("0 --kv " + original + SINGLE, original.resolve(".lab/cluster"));
+        outputOf("kv put k stored", in(original.resolve(".lab/cluster")));
+        cluster.terminate();
+        Path copy = folder.resolve("copy");
+        RealServers.copyTree(original, copy);
+        Path store = copy.resolve("lab2-kv/src/main/java/io/multiraft/lab2/Store.java");
+        Files.writeString(store, "// edited\n", StandardOpenOption.APPEND);
+        Path data = copy.resolve(".lab/cluster");
+
+        for (int start = 0; start < 2; start++) {
+            cluster = servers.startWithoutImpl("cluster up --no-page", data);
+            cluster.awaitLine("The cluster is running");
+            assertThat(cluster.out().getFirst()).contains(copy.toRealPath() + " for lab2");
+            assertThat(cluster.err()).anyMatch(line -> line.contains("the sources of lab2 have changed"));
+            assertThat(outputOf("kv get k", "--data=" + data)).isEqualTo("stored\n");
+            cluster.terminate();
+        }
+    }
+
+    @Test
+    void oneRefusalNamesAllLayersAndItsAdviceWorks() throws Exception {
+        Path data = folder.resolve("data");
+        Path friend = repository("friend");
+        LabProcess cluster = up("0 --groups 1 --kv " + friend + " --shard " + friend, data);
+        outputOf("kv put k stored", in(data));
+        cluster.terminate();
+        Path renamed = Files.move(friend, folder.resolve("renamed"));
+        Path shardKv = renamed.resolve("lab4-shardkv/src/main/java/io/multiraft/lab4/ShardKv.java");
+        Files.writeString(shardKv, "// edited\n", StandardOpenOption.APPEND);
+
+        assertStartIsRefused("--raft mine", data, "lab2, lab4", "--raft reference --kv FOLDER --shard FOLDER");
+        servers.startWithoutImpl("cluster up --no-page --raft reference --kv " + renamed + " --shard " + renamed, data)
+                .awaitLine("The cluster is running");
+
+        // the client takes the classes of the servers
+        Files.writeString(shardKv, "class {", StandardOpenOption.APPEND);
+        assertThat(outputOf("kv txn get k", "--data=" + data)).contains("stored");
+    }
+
+    @Test
+    void aGroupThatHasLeftKeepsNoOtherCodeOutAndCannotReturnToIt() throws Exception {
+        List<String> addresses = RealServers.freeAddresses(4);
+        String config = "--servers=" + addresses.get(0);
+        String learner = " --kv " + repository("learner");
+        IntFunction<String> shard = gid -> "server shard --first-start --id 1 --gid " + gid + " --peers "
+                + addresses.get(gid) + " --config " + addresses.get(0);
+        servers.start("server config --first-start --id 1 --peers " + addresses.get(0), folder.resolve("config"));
+        servers.start(shard.apply(1), folder.resolve("1")).awaitLine("leads in term");
+        outputOf("config join --no-rebalance 1 " + addresses.get(1), config);
+        outputOf("cluster status --wait 120 --config " + addresses.get(0));
+        LabProcess early = servers.start(shard.apply(3) + learner, folder.resolve("3"));
+        assertThat(early.awaitLine("is refused")).contains("neither could read");
+
+        outputOf("config leave 1", config);
+        servers.start(shard.apply(2) + learner, folder.resolve("2")).awaitLine("leads in term");
+        outputOf("config join 2 " + addresses.get(2), config);
+        outputOf("cluster status --wait 120 --config " + addresses.get(0));
+
+        assertThat(lab("config join 1 " + addresses.get(1), config).err())
+                .contains("other code", "nothing was changed");
     }
 
     @Test

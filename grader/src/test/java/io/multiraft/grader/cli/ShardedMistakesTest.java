@@ -47,7 +47,10 @@ class ShardedMistakesTest {
         assertThat(otherServer.exitCode()).isEqualTo(ExitCode.FAILURE);
         assertThat(otherServer.err()).contains("does not belong to group 2", "nothing was changed");
 
-        LabCommand join = lab("config join 2 " + typo + " --servers " + follower);
+        LabCommand refused = lab("config join --timeout 30 2 " + typo, inData);
+        assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILURE);
+        assertThat(refused.err()).contains(typo, "--allow-unreachable", "nothing was changed");
+        LabCommand join = lab("config join 2 " + typo + " --allow-unreachable --servers " + follower);
         assertThat(join.out()).isEqualTo("version 2\n");
         assertThat(join.err()).contains("no server answers at " + typo, "docs/running.md");
         outputOf("config leave 2", inData);
@@ -59,7 +62,7 @@ class ShardedMistakesTest {
         String shard = "server shard --gid 2 --id 1 --peers " + right + " --config " + configFollower(data);
         LabProcess group = servers.start(shard, folder.resolve("group-2"));
         outputOf("cluster status --wait 120", inData);
-        assertThat(lab("config join 2 " + right, inData).err()).isEmpty();
+        assertThat(lab("config join 2 " + right, inData).err()).doesNotContain("warning", "refused");
         outputOf("cluster status --wait 120", inData);
         assertHasAllKeys(inData);
 
@@ -91,7 +94,7 @@ class ShardedMistakesTest {
 
         String join =
                 "config join 1 " + new LocalMembers(data).servers("shard 1").get(0);
-        assertThat(lab(join, inData).err()).contains("./lab config forget 1", "nothing was changed");
+        assertThat(lab(join + " --timeout 30", inData).err()).contains("./lab config forget 1", "nothing was changed");
         assertThat(lab("config forget 2", inData).err()).contains("still runs");
         outputOf("config forget 1", inData);
         outputOf(join, inData);

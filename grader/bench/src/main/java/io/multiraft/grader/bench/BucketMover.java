@@ -9,6 +9,8 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.GrpcCalls;
+import io.multiraft.grader.cluster.ReceiverCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +39,22 @@ final class BucketMover implements AutoCloseable {
         if (initialConfig.groups().size() < 2) {
             throw new CannotRunException("cannot move buckets: this needs two groups, but the cluster has "
                     + (initialConfig.groups().isEmpty() ? "none" : "only one"));
+        }
+        requireAllGroups(cluster);
+    }
+
+    /** Any group may get a bucket, and one that does not answer would block it. */
+    private void requireAllGroups(Destination cluster) {
+        try (GrpcCalls calls = new GrpcCalls(cluster.requiredCluster(), TIMEOUT)) {
+            ReceiverCheck check = new ReceiverCheck(cluster.servers(), calls, (long gid) -> false);
+            for (long gid : initialConfig.groups().keySet()) {
+                ConfigCommand move = ConfigCommands.move(0, gid);
+                if (check.findObstacle(initialConfig, move, TIMEOUT, /* allowsUnreachable= */ false)
+                        .isPresent()) {
+                    throw new CannotRunException(
+                            "cannot move buckets: group " + gid + " cannot take any; see ./lab cluster status");
+                }
+            }
         }
     }
 

@@ -16,6 +16,9 @@ record ActionResult(Status status, String message, String command, Route route) 
     enum Status {
         @JsonProperty("done")
         DONE,
+        /** The action is done, but has left a problem. */
+        @JsonProperty("warning")
+        WARNING,
         /** The action has had no effect, and never will. */
         @JsonProperty("failed")
         FAILED,
@@ -43,6 +46,17 @@ record ActionResult(Status status, String message, String command, Route route) 
 
     static ActionResult unknown(Text message) {
         return new ActionResult(Status.UNKNOWN, message.shown(), null, null);
+    }
+
+    ActionResult withWarnings(List<Text> warnings) {
+        return warnings.isEmpty()
+                ? this
+                : new ActionResult(
+                        Status.WARNING,
+                        Text.sentences(Text.verbatim(message), Text.sentences(warnings))
+                                .shown(),
+                        command,
+                        route);
     }
 
     ActionResult withCommand(String line) {

@@ -3,7 +3,6 @@ package io.multiraft.grader.clusterpage;
 
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Longs;
-import io.multiraft.grader.cluster.LoadKeys;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
@@ -11,7 +10,10 @@ import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,15 +21,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * A light load that checks the store. Each client has keys of its own, and writes increasing numbers to them. It reads
  * a key before it writes it again, and counts a write as lost if it finds an older value. When the load stops, each
- * client deletes its keys. Thread-safe.
+ * client deletes its keys. Those that are left when the process ends are deleted after the next start. Thread-safe.
  */
 final class CheckedLoad {
     private static final int CLIENTS = 8;
@@ -38,6 +43,7 @@ final class CheckedLoad {
             CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final IntFunction<ClientHost<KvClient>> openClients;
+    private final LoadMarkers markers;
     private final AtomicLong lastValue = new AtomicLong(System.currentTimeMillis() * 1_000);
     private volatile Optional<Run> run = Optional.empty();
 
@@ -53,19 +59,27 @@ final class CheckedLoad {
      */
     record Counts(boolean running, long acknowledged, long checked, long lost, String firstLoss, String failure) {}
 
-    /** {@code openClients} starts the given number of clients. */
-    CheckedLoad(IntFunction<ClientHost<KvClient>> openClients) {
+    /** {@code openClients} starts the given number of clients of the cluster in {@code folder}. */
+    CheckedLoad(IntFunction<ClientHost<KvClient>> openClients, Path folder) {
         this.openClients = openClients;
+        this.markers = new LoadMarkers(folder);
     }
 
     /** Starts the clients, unless they run. Returns the prefix of their keys. */
     synchronized String start() {
         if (!counts().running()) {
-            Run started = new Run(openClients.apply(CLIENTS));
+            Run started = new Run(openClients.apply(CLIENTS), markers.add());
             run = Optional.of(started);
             ended = CompletableFuture.allOf(ended, started.start());
         }
         return run.orElseThrow().keyPrefix;
+    }
+
+    /** Deletes the keys of the runs of earlier processes. To be called before a load starts. */
+    CompletableFuture<Void> deleteLeftovers() {
+        return CompletableFuture.allOf(markers.prefixes().stream()
+                .map(prefix -> new Run(openClients.apply(CLIENTS), prefix).startDeleting())
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** Stops the writes. The result is completed when the keys are deleted, which needs a working cluster. */
@@ -95,7 +109,8 @@ final class CheckedLoad {
 
     private final class Run {
         private final ClientHost<KvClient> host;
-        private final String keyPrefix = LoadKeys.newPrefix("page-load");
+        private final String keyPrefix;
+        private final AtomicInteger undeletedKeys = new AtomicInteger(CLIENTS * KEYS_PER_CLIENT);
         private final Map<String, Long> unchecked = new ConcurrentHashMap<>();
         private final AtomicLong acknowledged = new AtomicLong();
         private final AtomicLong checked = new AtomicLong();
@@ -104,19 +119,34 @@ final class CheckedLoad {
         private volatile boolean running = true;
         private volatile String failure;
 
-        Run(ClientHost<KvClient> host) {
+        Run(ClientHost<KvClient> host, String keyPrefix) {
             this.host = host;
+            this.keyPrefix = keyPrefix;
         }
 
         /** The result is completed when all clients have ended. */
         CompletableFuture<?> start() {
+            return runClients((client, end) -> visit(client, 0, end));
+        }
+
+        /** Like {@link #start}, without any writes. */
+        CompletableFuture<?> startDeleting() {
+            return runClients(this::deleteKeys);
+        }
+
+        private CompletableFuture<?> runClients(BiConsumer<Integer, CompletableFuture<Void>> work) {
             List<CompletableFuture<Void>> ends = new ArrayList<>();
             for (int client = 0; client < CLIENTS; client++) {
                 ends.add(new CompletableFuture<>());
-                visit(client, 0, ends.get(client));
+                work.accept(client, ends.get(client));
             }
             return CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
-                    .thenRunAsync(host::close);
+                    .thenRunAsync(() -> {
+                        host.close();
+                        if (undeletedKeys.get() == 0) {
+                            markers.remove(keyPrefix);
+                        }
+                    });
         }
 
         /**
@@ -130,21 +160,35 @@ final class CheckedLoad {
                 if (running) {
                     visit(client, (keyNumber + 1) % KEYS_PER_CLIENT, end);
                 } else {
-                    deleteFrom(client, 0, end);
+                    deleteKeys(client, end);
                 }
             });
         }
 
-        /** Repeats each Delete until it has a result. The client's session keeps an earlier Put from taking effect later. */
-        private void deleteFrom(int client, int keyNumber, CompletableFuture<Void> end) {
-            if (keyNumber == KEYS_PER_CLIENT) {
+        private void deleteKeys(int client, CompletableFuture<Void> end) {
+            Deque<String> keys = new ArrayDeque<>();
+            IntStream.range(0, KEYS_PER_CLIENT).forEach(number -> keys.add(keyOf(client, number)));
+            delete(client, keys, end);
+        }
+
+        /**
+         * A key whose Delete has no result goes to the end of the queue, so that one group does not hold up the keys of the
+         * others. The client's session keeps an earlier Put from taking effect later.
+         */
+        private void delete(int client, Deque<String> keys, CompletableFuture<Void> end) {
+            if (keys.isEmpty()) {
                 end.complete(null);
                 return;
             }
-            continueAfter(
-                    execute(client, KvCommands.command(Operation.DELETE, keyOf(client, keyNumber), "")),
-                    end,
-                    result -> deleteFrom(client, result instanceof KvResult.GaveUp ? keyNumber : keyNumber + 1, end));
+            String key = keys.remove();
+            continueAfter(execute(client, KvCommands.command(Operation.DELETE, key, "")), end, result -> {
+                if (result instanceof KvResult.GaveUp) {
+                    keys.add(key);
+                } else {
+                    undeletedKeys.decrementAndGet();
+                }
+                delete(client, keys, end);
+            });
         }
 
         /** A step fails only if the code of a client has thrown, which stops all of them. */

@@ -32,6 +32,9 @@ final class Clients {
     /** A client gives up after this time on its own clock. */
     static final Duration DEADLINE = Duration.ofSeconds(10);
 
+    /** The real time that the {@link #DEADLINE} takes at the lowest speed. */
+    static final Duration LONGEST_DEADLINE = DEADLINE.multipliedBy(Collections.max(Conditions.SLOWDOWNS));
+
     private final RunningCluster cluster;
     private final Supplier<Implementations> code;
     private final Conditions conditions;
@@ -62,12 +65,11 @@ final class Clients {
 
     BlockingKvClient openKvClient() {
         KvClient client = createKvClient();
-        Duration timeout = DEADLINE.multipliedBy(Collections.max(Conditions.SLOWDOWNS));
         return BlockingKvClient.open(() -> KeyValueStore.open(
                 () -> client,
                 Optional.empty(),
                 1,
-                timeout,
+                LONGEST_DEADLINE,
                 cluster.destination().requiredCluster()));
     }
 

@@ -2,6 +2,8 @@
 package io.multiraft.grader.clusterpage;
 
 import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.CommandLines;
+import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.pageserver.Assets;
@@ -13,6 +15,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -55,14 +58,38 @@ public final class ClusterPage {
      *
      * @param clientCode provides the implementation of the client; it is not called before the user needs a client
      * @param data the folder that commands must name to find the cluster; empty if it is the default one
+     * @param restartCommand starts this cluster again
      * @return the address of the page, with its token
      */
-    public URI serve(RunningCluster cluster, Function<List<Layer>, Implementations> clientCode, Optional<Path> data) {
+    public URI serve(
+            RunningCluster cluster,
+            Function<List<Layer>, Implementations> clientCode,
+            Optional<Path> data,
+            String restartCommand) {
         Clients clients = new Clients(
                 cluster, () -> clientCode.apply(cluster.destination().layers()), conditions);
-        PageBackend backend = new PageBackend(cluster, conditions, observations, clients, new CommandLines(data));
+        PageBackend backend =
+                new PageBackend(cluster, conditions, observations, clients, new CommandLines(data), restartCommand);
         cluster.servers().beforeStop(backend::close);
         server.start(ASSETS, backend::view, backend.requests()::respond);
         return server.address();
+    }
+
+    /**
+     * Deletes the keys that the load of a page has left in an earlier run of the cluster. If a group does not work, this
+     * goes on in the background after a few seconds.
+     */
+    public static void deleteKeysOfEarlierLoads(
+            RunningCluster cluster, Function<List<Layer>, Implementations> clientCode) {
+        Clients clients = new Clients(
+                cluster, () -> clientCode.apply(cluster.destination().layers()), new Conditions());
+        try {
+            new CheckedLoad(clients::openKvClients, cluster.folder())
+                    .deleteLeftovers()
+                    .completeOnTimeout(null, Clients.DEADLINE.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        } catch (ImplementationException e) {
+            // The servers do not need the code of the client, and the next start tries again.
+        }
     }
 }

@@ -13,14 +13,23 @@ final class Conditions {
 
     private final Set<Address> cutOff = ConcurrentHashMap.newKeySet();
     private volatile int slowdown = 1;
+    private long realNanosAtChange = System.nanoTime();
+    private long slowedNanosAtChange;
 
     /** One of {@link #SLOWDOWNS}. */
     int slowdown() {
         return slowdown;
     }
 
-    void setSlowdown(int factor) {
+    synchronized void setSlowdown(int factor) {
+        slowedNanosAtChange = slowedNanos();
+        realNanosAtChange = System.nanoTime();
         slowdown = factor;
+    }
+
+    /** The time on a clock that has always been as slow as the nodes. */
+    synchronized long slowedNanos() {
+        return slowedNanosAtChange + (System.nanoTime() - realNanosAtChange) / slowdown;
     }
 
     /** Whether {@code server} exchanges no messages with other servers. Clients still reach it. */

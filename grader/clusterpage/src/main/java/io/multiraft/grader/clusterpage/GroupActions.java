@@ -5,8 +5,9 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.ChangeReview;
+import io.multiraft.grader.cluster.CommandLines;
 import io.multiraft.grader.cluster.GrpcCalls;
-import io.multiraft.grader.cluster.ReceiverCheck;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.time.Duration;
@@ -20,6 +21,9 @@ record GroupActions(
         RunningCluster cluster, Clients clients, ConfigVersions configs, Obstacles obstacles, CommandLines commands) {
     /** More groups would not fit on the page, and each takes threads and memory. */
     private static final int MAX_GROUPS = 12;
+
+    /** How long a change waits for a group that has just been started or restarted. */
+    private static final Duration START_TIME = Duration.ofSeconds(5);
 
     ActionResult perform(Action.OnGroups action) {
         if (!cluster.isSharded()) {
@@ -71,26 +75,38 @@ record GroupActions(
     }
 
     private ActionResult change(ConfigCommand command, Text effect) {
-        Optional<Text> obstacle;
-        try (GrpcCalls calls = new GrpcCalls()) {
-            ReceiverCheck check = new ReceiverCheck(cluster.layout().configServers(), calls, cluster.members());
-            obstacle = configs.latest().flatMap(latest -> check.findObstacle(latest, command, Duration.ZERO));
-        }
-        if (obstacle.isPresent()) {
-            return ActionResult.failed(Text.of("cluster.change-refused-early", obstacle.get()));
-        }
-        try (BlockingConfigClient client = clients.openConfigClient()) {
+        try (GrpcCalls calls = new GrpcCalls();
+                BlockingConfigClient client = clients.openConfigClient()) {
+            ConfigResult latest = client.execute(ConfigCommands.query(ConfigCommands.LATEST));
+            if (!(latest instanceof ConfigResult.Found found)) {
+                return ActionResult.failed(Text.sentences(Text.of("clusterpage.change-not-sent"), obstacleTo(latest)));
+            }
+            ChangeReview review = new ChangeReview(cluster.layout().configServers(), calls, cluster.members());
+            Optional<Text> refusal =
+                    review.findRefusal(found.config(), command, START_TIME, /* allowsUnreachable= */ false);
+            if (refusal.isPresent()) {
+                return ActionResult.failed(withNames(refusal.get()).asSentence());
+            }
             ConfigResult result = client.execute(command);
             if (result instanceof ConfigResult.Changed changed) {
-                return ActionResult.done(Text.of("clusterpage.new-version", changed.version(), effect));
+                return ActionResult.done(Text.of("clusterpage.new-version", changed.version(), effect))
+                        .withWarnings(review.warnings(client::query, changed.version()).stream()
+                                .map(warning -> withNames(warning).asSentence())
+                                .toList());
             } else if (result instanceof ConfigResult.Refused refused) {
                 return ActionResult.failed(
                         explainRefusal(command).orElseGet(() -> Text.of("clusterpage.refused", refused.message())));
             }
-            Text reason = obstacles.ofChange(
-                    result instanceof ConfigResult.GaveUp gaveUp ? gaveUp.reason() : result.toString());
-            return ActionResult.unknown(Text.sentences(Text.of("clusterpage.change-gave-up"), reason));
+            return ActionResult.unknown(Text.sentences(Text.of("clusterpage.change-gave-up"), obstacleTo(result)));
         }
+    }
+
+    private Text withNames(Text text) {
+        return Text.verbatim(obstacles.observations().withNames(text.shown()));
+    }
+
+    private Text obstacleTo(ConfigResult result) {
+        return obstacles.ofChange(result instanceof ConfigResult.GaveUp gaveUp ? gaveUp.reason() : result.toString());
     }
 
     /** The reason of the config servers is in English. The usual one is that another tab or a command was quicker. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.clusterpage;
 
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.node.NodeContext;
+import io.multiraft.node.Reply;
 import io.multiraft.node.TodoException;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
@@ -12,8 +13,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -29,14 +30,14 @@ record GroupBuckets(long configVersion, List<ShardedStatusQuery.BucketInfo> buck
      */
     static final class Reader {
         private final NodeContext context;
-        private final Function<StatusRequest, StatusReply> status;
+        private final BiConsumer<StatusRequest, Reply<StatusReply>> status;
         private final Consumer<Optional<GroupBuckets>> onResult;
         private final List<ShardedStatusQuery.BucketInfo> buckets = new ArrayList<>();
         private long oldestVersion = Long.MAX_VALUE;
 
         Reader(
                 NodeContext context,
-                Function<StatusRequest, StatusReply> status,
+                BiConsumer<StatusRequest, Reply<StatusReply>> status,
                 Consumer<Optional<GroupBuckets>> onResult) {
             this.context = context;
             this.status = status;
@@ -44,14 +45,14 @@ record GroupBuckets(long configVersion, List<ShardedStatusQuery.BucketInfo> buck
         }
 
         void readFrom(int first) {
-            StatusReply page;
             try {
-                page = status.apply(
-                        StatusRequest.newBuilder().setFirstBucket(first).build());
+                status.accept(StatusRequest.newBuilder().setFirstBucket(first).build(), page -> add(page, first));
             } catch (TodoException e) {
                 onResult.accept(Optional.empty()); // opening the page must not stop a server
-                return;
             }
+        }
+
+        private void add(StatusReply page, int first) {
             page.getBucketsList().forEach(bucket -> buckets.add(ShardedStatusQuery.BucketInfo.of(bucket)));
             oldestVersion = Math.min(oldestVersion, page.getConfigVersion());
             if (page.getNextBucket() > first) {

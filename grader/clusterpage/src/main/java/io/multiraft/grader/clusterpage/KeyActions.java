@@ -3,12 +3,15 @@ package io.multiraft.grader.clusterpage;
 
 import io.multiraft.grader.cluster.BlockingKvClient;
 import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.CommandLines;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.shard.Key2BucketID;
+import java.nio.charset.CharsetEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,12 +25,18 @@ record KeyActions(
         Obstacles obstacles,
         CommandLines commands) {
     ActionResult put(String key, String value) {
-        return execute(KvCommands.command(Operation.PUT, key, value))
-                .withCommand(commands.forCluster("kv", "put", key, value));
+        return execute(Operation.PUT, key, value).withCommand(commands.forCluster("kv", "put", key, value));
     }
 
     ActionResult get(String key) {
-        return execute(KvCommands.command(Operation.GET, key, "")).withCommand(commands.forCluster("kv", "get", key));
+        return execute(Operation.GET, key, "").withCommand(commands.forCluster("kv", "get", key));
+    }
+
+    private ActionResult execute(Operation operation, String key, String value) {
+        CharsetEncoder utf8 = StandardCharsets.UTF_8.newEncoder();
+        return utf8.canEncode(key) && utf8.canEncode(value)
+                ? execute(KvCommands.command(operation, key, value))
+                : ActionResult.failed(Text.of("clusterpage.incomplete-character"));
     }
 
     private ActionResult execute(KvCommand command) {

@@ -52,7 +52,7 @@ final class ObservedNode implements Node {
     private final Conditions conditions;
     private final Observations observations;
     private final LogTerms logTerms;
-    private Optional<Function<StatusRequest, StatusReply>> shardStatus = Optional.empty();
+    private Optional<BiConsumer<StatusRequest, Reply<StatusReply>>> shardStatus = Optional.empty();
     private long lastIndexAtStart;
     private volatile Optional<ClusterView.RaftView> raftState = Optional.empty();
     private volatile Optional<GroupBuckets> buckets = Optional.empty();
@@ -147,16 +147,15 @@ final class ObservedNode implements Node {
 
         @Override
         public <Q, R> void handle(MethodDescriptor<Q, R> rpc, Function<Q, R> handler) {
-            if (rpc.equals(ShardKvServiceGrpc.getStatusMethod())) {
-                @SuppressWarnings("unchecked") // these are the types of this RPC
-                Function<StatusRequest, StatusReply> typed = (Function<StatusRequest, StatusReply>) handler;
-                shardStatus = Optional.of(typed);
-            }
             handleAsync(rpc, (request, reply) -> reply.send(handler.apply(request)));
         }
 
         @Override
+        @SuppressWarnings("unchecked") // these are the types of this RPC
         public <Q, R> void handleAsync(MethodDescriptor<Q, R> rpc, BiConsumer<Q, Reply<R>> handler) {
+            if (rpc.equals(ShardKvServiceGrpc.getStatusMethod())) {
+                shardStatus = Optional.of((request, reply) -> handler.accept((Q) request, (Reply<R>) reply));
+            }
             if (rpc.equals(KvServiceGrpc.getDoCommandMethod()) || rpc.equals(ShardKvServiceGrpc.getDoCommandMethod())) {
                 services.handleAsync(rpc, (request, reply) -> handleCommand(request, reply, handler));
             } else if (RaftServiceGrpc.SERVICE_NAME.equals(rpc.getServiceName()) || TRANSFERS.contains(rpc)) {

@@ -2,6 +2,7 @@
 package io.multiraft.grader.clusterpage;
 
 import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.CommandLines;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.text.Text;
 import java.util.List;
@@ -24,6 +25,7 @@ final class PageBackend {
     private final Conditions conditions;
     private final Observations observations;
     private final CommandLines commands;
+    private final Text farewell;
     private final ConfigVersions configs;
     private final CheckedLoad load;
     private final ClusterWatcher watcher;
@@ -37,20 +39,22 @@ final class PageBackend {
     private volatile boolean isStopping;
 
     /** Replaces the view while the servers are being stopped, because they would seem to crash one by one. */
-    record Farewell(boolean stopped, ActionLog.View actions) {}
+    record Farewell(boolean stopped, String message, ActionLog.View actions) {}
 
     PageBackend(
             RunningCluster cluster,
             Conditions conditions,
             Observations observations,
             Clients clients,
-            CommandLines commands) {
+            CommandLines commands,
+            String restartCommand) {
         this.cluster = cluster;
         this.conditions = conditions;
         this.observations = observations;
         this.commands = commands;
+        this.farewell = Text.of("clusterpage.stopped", restartCommand);
         this.configs = new ConfigVersions(clients);
-        this.load = new CheckedLoad(clients::openKvClients);
+        this.load = new CheckedLoad(clients::openKvClients, cluster.folder());
         this.watcher = new ClusterWatcher(cluster, conditions, observations, configs);
         Obstacles obstacles = new Obstacles(watcher, configs, observations);
         this.keyActions = new KeyActions(cluster, clients, observations, obstacles, commands);
@@ -68,7 +72,7 @@ final class PageBackend {
         ClusterView view = isStopping ? null : collectView();
         if (isStopping) {
             stopWasSeen.complete(null);
-            return new Farewell(/* stopped= */ true, log.view());
+            return new Farewell(/* stopped= */ true, farewell.shown(), log.view());
         }
         return view;
     }
@@ -125,7 +129,7 @@ final class PageBackend {
     /** Returns when the action has its result. */
     private ActionResult perform(Action action) {
         if (isStopping) {
-            return ActionResult.failed(Text.of("clusterpage.ui.stopped"));
+            return ActionResult.failed(farewell);
         }
         restartIdleTimer();
         try {

@@ -11,6 +11,7 @@ import io.multiraft.grader.cluster.ServerCode;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -31,6 +32,10 @@ public final class RunningCluster {
         this.code = code;
         this.servers = servers;
         this.routes = routes;
+    }
+
+    Path folder() {
+        return cluster.folder();
     }
 
     boolean isSharded() {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.clusterpage;
 
+import io.multiraft.grader.cluster.CommandLines;
 import io.multiraft.grader.cluster.GroupAdmin;
 import io.multiraft.grader.cluster.GroupChangeException;
 import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,12 +52,9 @@ record ServerActions(
         if (group.isEmpty()) {
             return ActionResult.failed(Text.of("clusterpage.unknown-server", name));
         }
-        Duration timeout = Clients.DEADLINE.multipliedBy(conditions.slowdown());
-        try (GroupAdmin admin = new GroupAdmin(
-                group,
-                timeout,
-                waitingFor -> {},
-                new GrpcCalls(cluster.destination().requiredCluster(), timeout))) {
+        GrpcCalls calls = new GrpcCalls(cluster.destination().requiredCluster(), Clients.LONGEST_DEADLINE);
+        try (GroupAdmin admin =
+                new GroupAdmin(group, Clients.DEADLINE, waitingFor -> {}, new SlowedCalls(calls, conditions))) {
             admin.transfer(Optional.of(server));
             return report(Text.of("clusterpage.transferred", name));
         } catch (GroupChangeException e) {

@@ -65,13 +65,13 @@ const VIEW_TIMEOUT_MILLIS = 8000;
  * }} View
  * @typedef {import('../pageserver/request.js').Action} Action
  * @typedef {{bucket: ?number, server: ?string, index: ?number, steps: string[]}} Route
- * @typedef {{status: 'done' | 'failed' | 'unknown', message: string, command?: ?string, route?: ?Route}} Result
+ * @typedef {{status: 'done' | 'warning' | 'failed' | 'unknown', message: string, command?: ?string, route?: ?Route}} Result
  * @typedef {{timeMillis: number, title: string, result: ?Result, isQueued?: boolean}} LoggedAction
  * @typedef {{entries: LoggedAction[], omitted: number}} ActionLog
  * @typedef {{ok: false, isUnanswered?: boolean, message: string}} Refusal
  */
 
-/** @returns {Promise<View | {stopped: true, actions: ActionLog} | Refusal>} */
+/** @returns {Promise<View | {stopped: true, message: string, actions: ActionLog} | Refusal>} */
 export function fetchView() {
   return request('/api/view', { signal: AbortSignal.timeout(VIEW_TIMEOUT_MILLIS) });
 }

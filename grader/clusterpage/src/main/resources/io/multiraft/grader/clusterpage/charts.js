@@ -20,8 +20,9 @@ function roundUp(value) {
 /**
  * @param {Record<string, (number | undefined)[]>} lines the values by CSS class; a line has a gap where it has no value
  * @param {string} unit
+ * @param {Record<string, string>} names the legend, by CSS class
  */
-function chart(lines, unit) {
+function chart(lines, unit, names = {}) {
   const top = roundUp(
     Math.max(
       0,
@@ -45,6 +46,11 @@ function chart(lines, unit) {
     'div',
     { class: 'chart' },
     html('small', {}, `${top} ${unit}`),
+    html(
+      'small',
+      { class: 'key' },
+      Object.entries(names).map(([line, name]) => html('span', { class: line }, name)),
+    ),
     svg(
       'svg',
       { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none' },
@@ -75,6 +81,9 @@ export function drawCharts(samples) {
         ? say('latency-now', { median: millis(last.medianMicros), slowest: millis(last.p99Micros) })
         : say(last ? 'no-commands' : 'not-measured'),
     ),
-    chart({ tail: latencies('p99Micros'), main: latencies('medianMicros') }, 'ms'),
+    chart({ tail: latencies('p99Micros'), main: latencies('medianMicros') }, 'ms', {
+      main: say('latency-median'),
+      tail: say('latency-tail'),
+    }),
   );
 }

@@ -20,6 +20,8 @@ const REFRESH_MILLIS = 250;
 /** Above this rate, somebody measures the cluster. The browser shares the processor with it, so it draws less often. */
 const BUSY_COMMANDS_PER_SECOND = 500;
 const BUSY_REFRESH_MILLIS = 2000;
+/** An action is usually in the cluster's own list sooner than this. */
+const ACCEPTANCE_MILLIS = 500;
 /** Another cluster on the same port has another token. */
 const KEY_OF_UNACCEPTED = `unaccepted${location.hash}`;
 
@@ -30,6 +32,8 @@ let viewMillis = 0;
 let loss;
 /** @type {LoggedAction[]} the actions that the cluster has not accepted, so that its own list lacks them */
 const unaccepted = JSON.parse(sessionStorage.getItem(KEY_OF_UNACCEPTED) ?? '[]');
+/** @type {Set<LoggedAction>} the actions that were sent after the last view was requested */
+const sent = new Set();
 /** @type {number | undefined} the bucket that the user is about to move */
 let selectedBucket;
 let lastRefresh = 0;
@@ -38,7 +42,8 @@ let timer;
 
 /** @param {import('./api.js').ActionLog} log */
 function withUnaccepted({ entries, omitted }) {
-  const all = [...unaccepted, ...entries];
+  const overdue = [...sent].filter(({ timeMillis }) => Date.now() - timeMillis >= ACCEPTANCE_MILLIS);
+  const all = [...overdue, ...unaccepted, ...entries];
   const finished = all.filter(({ result }) => result).sort((one, other) => other.timeMillis - one.timeMillis);
   return { entries: [...all.filter(({ result }) => !result), ...finished], omitted };
 }
@@ -69,17 +74,19 @@ async function refresh() {
   clearTimeout(timer);
   if (document.hidden || loss === 'stopped') return;
   const number = ++lastRefresh;
+  const sentBefore = [...sent];
   const reply = await fetchView();
   await endOfClick();
   if (number !== lastRefresh) return;
   const isBusy = 'samples' in reply && (reply.samples.at(-1)?.perSecond ?? 0) > BUSY_COMMANDS_PER_SECOND;
   timer = setTimeout(refresh, isBusy || 'message' in reply ? BUSY_REFRESH_MILLIS : REFRESH_MILLIS);
+  if (!('ok' in reply)) sentBefore.forEach((action) => sent.delete(action));
   if ('samples' in reply) {
     [view, viewMillis, loss] = [reply, Date.now(), undefined];
     redraw('problem');
   } else if ('stopped' in reply) {
     [view, loss] = [view && { ...view, actions: reply.actions }, 'stopped'];
-    redraw('problem', say('stopped'));
+    redraw('problem', reply.message);
   } else {
     loss = 'unknown';
     redraw('problem', reply.message, view && ` ${say('as-of', { time: timeOf(viewMillis) })}`);
@@ -94,8 +101,12 @@ async function refresh() {
  */
 async function act(action, title) {
   selectedBucket = undefined;
+  const row = { timeMillis: Date.now(), title, result: null };
+  sent.add(row);
+  setTimeout(draw, ACCEPTANCE_MILLIS + REFRESH_MILLIS);
   const reply = await perform(action);
   if (!reply.ok) {
+    sent.delete(row);
     const status = reply.isUnanswered ? 'unknown' : 'failed';
     unaccepted.unshift({ timeMillis: Date.now(), title, result: { status, message: reply.message } });
     sessionStorage.setItem(KEY_OF_UNACCEPTED, JSON.stringify(unaccepted));

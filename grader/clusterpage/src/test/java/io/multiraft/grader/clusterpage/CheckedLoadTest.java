@@ -14,14 +14,19 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class CheckedLoadTest {
+    @TempDir
+    private Path folder;
+
     private static KvResult found(String value) {
         return new KvResult.Found(ByteString.copyFromUtf8(value));
     }
@@ -29,8 +34,7 @@ class CheckedLoadTest {
     @Test
     void aLoadWritesNewKeysAndDeletesThemAlthoughSomeDeletesHaveNoResult() throws Exception {
         MapClient store = new MapClient();
-        CheckedLoad load = new CheckedLoad(count ->
-                FileAccess.unchecked(() -> ClientHost.open(new Address("load"), Collections.nCopies(count, store))));
+        CheckedLoad load = loadOf(store);
 
         String first = load.start();
         Polling polling = new Polling();
@@ -44,6 +48,27 @@ class CheckedLoadTest {
         load.stop().join();
 
         assertThat(store.values).isEmpty();
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void theKeysThatAProcessHasLeftAreDeletedAfterTheNextStart() {
+        MapClient store = new MapClient();
+        String prefix = new LoadMarkers(folder).add();
+        List.of(prefix + "0", prefix + "63", "page-load/of-the-user").forEach(key -> store.values.put(key, "1"));
+        store.isDeleting = true;
+
+        loadOf(store).deleteLeftovers().join();
+
+        assertThat(store.values).containsOnlyKeys("page-load/of-the-user");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    private CheckedLoad loadOf(KvClient store) {
+        return new CheckedLoad(
+                count -> FileAccess.unchecked(
+                        () -> ClientHost.open(new Address("load"), Collections.nCopies(count, store))),
+                folder);
     }
 
     private static final class MapClient implements KvClient {

@@ -4,6 +4,7 @@ package io.multiraft.host.membership;
 import static io.multiraft.host.membership.Identities.CONFIG_GROUP;
 import static io.multiraft.host.membership.Identities.isAdmitted;
 import static io.multiraft.host.membership.Identities.isEstablished;
+import static io.multiraft.host.membership.KnownGroups.STORE_LAYER;
 
 import io.multiraft.host.rpc.Code;
 import io.multiraft.host.rpc.Greeting;
@@ -30,8 +31,7 @@ record Conflict(String message, Optional<String> culprit) {
     /** The layer whose messages have a given format, so that the members of a group may run different code for it. */
     private static final String RAFT_LAYER = "raft";
 
-    /** The layer that chooses the format of the records that move with a bucket. */
-    private static final String STORE_LAYER = "kv";
+    private static final String REFERENCE = "reference";
 
     private static Optional<Conflict> mutual(String message) {
         return Optional.of(new Conflict(message, Optional.empty()));
@@ -84,18 +84,22 @@ record Conflict(String message, Optional<String> culprit) {
                 .sorted()
                 .findFirst()
                 .flatMap(layer -> mutual(describeCode(layer, one, other.getAddress(), other.getRunningCodeMap())
-                        + ". Start all servers of a group with the same code, and give a new directory to a server"
-                        + " whose code changes."));
+                        + adviceFor(one.getRunningCodeOrThrow(layer), other.getRunningCodeOrThrow(layer))));
     }
 
-    /** Two versions of one repository count as the same code, and so do two repositories with the same sources. */
+    private static String adviceFor(Code one, Code other) {
+        boolean mayBeAnEdit =
+                !one.getRepository().equals(REFERENCE) && !other.getRepository().equals(REFERENCE);
+        return (mayBeAnEdit
+                        ? ". They run different sources. If you have made the same edit in both repositories, stop all"
+                                + " servers of the group, and then start them again with their directories. Otherwise, start"
+                        : ". Start")
+                + " each server with the code of its group. If other code has written its directory, replace the server"
+                + " with ./lab group replace.";
+    }
+
     private static boolean differ(String layer, Identity server, Map<String, Code> ofOther) {
-        Code own = server.getRunningCodeMap().get(layer);
-        Code other = ofOther.get(layer);
-        return own != null
-                && other != null
-                && !own.getRepository().equals(other.getRepository())
-                && !own.getVersion().equals(other.getVersion());
+        return KnownGroups.differ(layer, server.getRunningCodeMap(), ofOther);
     }
 
     private static String describeCode(String layer, Identity server, String other, Map<String, Code> ofOther) {
@@ -194,9 +198,9 @@ record Conflict(String message, Optional<String> culprit) {
 
     /**
      * A group that the config servers know already may have data, so only a new one is refused. One group with its code
-     * is enough, because what is known of a group that has left may be outdated.
+     * is enough, because what is known of a stopped group may be outdated. {@link FormerGroups} are already left out.
      */
-    private static Optional<Conflict> ofStoreOfNewGroup(Identity server, Identity configServer) {
+    static Optional<Conflict> ofStoreOfNewGroup(Identity server, Identity configServer) {
         SortedMap<String, KnownGroup> others = new TreeMap<>(configServer.getOtherGroupsMap());
         others.values().removeIf(group -> !group.containsRunningCode(STORE_LAYER));
         if (!configServer.getGroup().equals(CONFIG_GROUP)

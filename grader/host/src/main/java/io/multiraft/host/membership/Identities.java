@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.membership;
 
-import com.google.common.collect.Maps;
-import io.multiraft.host.rpc.Author;
 import io.multiraft.host.rpc.Generation;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownDirectory;
@@ -252,6 +250,21 @@ final class Identities {
                 .build();
     }
 
+    /** The other groups whose code {@code server} knows. */
+    static Set<String> groupsWithKnownCode(Identity server) {
+        return server.getOtherGroupsMap().keySet().stream()
+                .filter(name -> otherGroup(server, name).getRunningCodeCount() > 0)
+                .collect(Collectors.toSet());
+    }
+
+    /** {@code server} as if it did not know the code of {@code groups}, which it has stored. */
+    static Identity withoutCodeOf(Identity server, Set<String> groups) {
+        Identity.Builder result = server.toBuilder();
+        groups.forEach(name -> result.putOtherGroups(
+                name, otherGroup(server, name).toBuilder().clearRunningCode().build()));
+        return result.build();
+    }
+
     /** What other groups store about the group of an established server. */
     static KnownGroup asKnownGroup(Identity server) {
         Set<String> addresses = new TreeSet<>(server.getMembersList());
@@ -266,9 +279,6 @@ final class Identities {
                 .addAllAddresses(addresses)
                 .setCluster(server.getCluster())
                 .putAllRunningCode(server.getRunningCodeMap())
-                .putAllCode(Maps.transformValues(
-                        server.getRunningCodeMap(),
-                        code -> code.getRepository().equals("reference") ? Author.REFERENCE : Author.LEARNER))
                 .addAllDirectories(directories(server).values().stream()
                         .map(KnownDirectory::getId)
                         .toList())

@@ -1,13 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.membership;
 
+import io.multiraft.host.rpc.Code;
 import io.multiraft.host.rpc.Generation;
 import io.multiraft.host.rpc.KnownGroup;
 import java.util.Collections;
+import java.util.Map;
 
 /** Pure functions on what is known about a group. */
 public final class KnownGroups {
+    /** The layer that chooses the format of the records that move with a bucket. */
+    public static final String STORE_LAYER = "kv";
+
     private KnownGroups() {}
+
+    /**
+     * Whether two servers or groups are known to run different code in {@code layer}. Two versions of one repository count
+     * as the same code, and so do two repositories with the same sources.
+     */
+    public static boolean differ(String layer, Map<String, Code> ofOne, Map<String, Code> ofOther) {
+        Code one = ofOne.get(layer);
+        Code other = ofOther.get(layer);
+        return one != null
+                && other != null
+                && !one.getRepository().equals(other.getRepository())
+                && !one.getVersion().equals(other.getVersion());
+    }
 
     /** Whether both describe the same group, possibly at different times. */
     public static boolean isSameGroup(KnownGroup one, KnownGroup other) {

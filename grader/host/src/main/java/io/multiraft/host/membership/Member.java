@@ -48,6 +48,7 @@ final class Member {
     private final Consumer<Identity> store;
     private final Problems problems;
     private final boolean firstStart;
+    private final FormerGroups formerGroups;
     private final Set<String> toGreet = new TreeSet<>();
     private final Set<String> met = new TreeSet<>();
     private final AdmissionRounds admissionRounds = new AdmissionRounds();
@@ -61,9 +62,16 @@ final class Member {
     private Optional<Identity> contact = Optional.empty();
 
     /** Creates a member whose {@code identity} is stored; {@code store} makes a changed one durable. */
-    Member(Identity identity, boolean firstStart, Network network, Consumer<Identity> store, Problems problems) {
+    Member(
+            Identity identity,
+            boolean firstStart,
+            FormerGroups formerGroups,
+            Network network,
+            Consumer<Identity> store,
+            Problems problems) {
         this.identity = identity;
         this.firstStart = firstStart;
+        this.formerGroups = formerGroups;
         this.network = network;
         this.store = store;
         this.problems = problems;
@@ -73,6 +81,15 @@ final class Member {
 
     Identity identity() {
         return identity;
+    }
+
+    /** The identity that other groups and clients see. It lacks the code of the groups that have left. */
+    Identity publicIdentity() {
+        return Identities.withoutCodeOf(identity, findFormerGroups().orElse(Set.of()));
+    }
+
+    private Optional<Set<String>> findFormerGroups() {
+        return formerGroups.among(Identities.groupsWithKnownCode(identity));
     }
 
     /** The directories of other groups that have been given up. This set only grows. */
@@ -152,6 +169,13 @@ final class Member {
 
     // ---- Requests of others ----------------------------------------------------------------------------------------
 
+    /** False while a reply would stop the sender because of a group that may have left. The sender greets again. */
+    boolean canReplyTo(Greeting request) {
+        return isFromMember(request)
+                || Conflict.ofStoreOfNewGroup(request.getIdentity(), identity).isEmpty()
+                || findFormerGroups().isPresent();
+    }
+
     /** Learns what it may from a greeting, and returns the reply. */
     Greeting handleGreeting(Greeting request) {
         Identity sender = request.getIdentity();
@@ -163,18 +187,19 @@ final class Member {
                     && conflict.filter(this::isOwnFault).isEmpty()) {
                 problems.set(sender.getAddress(), conflict.map(Conflict::message));
             }
+            return greeting().build();
         } else if ((request.getClaim() || identity.containsOtherGroups(sender.getGroup()))
                 && identity.getGroup().equals(CONFIG_GROUP)
                 && isEstablished(identity)
                 && isEstablished(sender)) {
             recordGroupOf(sender);
         }
-        return greeting().build();
+        return greeting().setIdentity(publicIdentity()).build();
     }
 
     /** A config server also stores a refusal, by which commands tell a group that is lost from one that is only stopped. */
     private void recordGroupOf(Identity sender) {
-        if (Conflict.betweenGroups(identity, sender).isEmpty()) {
+        if (Conflict.betweenGroups(publicIdentity(), sender).isEmpty()) {
             update(Identities.withRefusal(Identities.withGroupOf(identity, sender), sender.getGroup(), false));
         } else if (identity.containsOtherGroups(sender.getGroup())
                 && !lostDirectories.contains(sender.getDirectory())) {
@@ -190,7 +215,7 @@ final class Member {
             return true;
         } else if (!isFromMember(header)) {
             // Until a server knows its generation, it would take the configurations of a lost group for its own.
-            return Conflict.betweenGroups(identity, sender).isEmpty()
+            return Conflict.betweenGroups(publicIdentity(), sender).isEmpty()
                     && (!isConfigServer
                             || Identities.laterGeneration(sender, identity).isEmpty());
         }

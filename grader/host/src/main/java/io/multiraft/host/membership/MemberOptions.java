@@ -16,6 +16,7 @@ import java.util.Set;
  * @param firstStart whether the user has stated that the server has never been a member of its group
  * @param joins whether the server was started to join a running group; {@code peers} are then only asked first
  * @param code what it runs in each layer that stores data
+ * @param formerGroups the groups that have left, if this is a config server
  */
 public record MemberOptions(
         String kind,
@@ -24,7 +25,8 @@ public record MemberOptions(
         Optional<ConfigLink> configLink,
         boolean firstStart,
         boolean joins,
-        Map<String, Code> code) {
+        Map<String, Code> code,
+        FormerGroups formerGroups) {
     /** The name of the server's group, which is unique within a cluster. */
     String group() {
         return kind + configLink.map(link -> " " + link.gid()).orElse("");

@@ -3,6 +3,7 @@ package io.multiraft.host.membership;
 
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.stub.StreamObserver;
 import io.multiraft.host.rpc.Generation;
 import io.multiraft.host.rpc.Greeting;
@@ -147,6 +148,7 @@ public final class Membership implements ConnectionGuard {
         member = new Member(
                 identityAtStart,
                 options.firstStart(),
+                options.formerGroups(),
                 network,
                 changed -> IdentityRecord.write(storage, changed),
                 problems);
@@ -177,7 +179,7 @@ public final class Membership implements ConnectionGuard {
 
     /** Adds what the server has stored about its own group and about others to {@code view}. */
     public GroupView.Builder describe(GroupView.Builder view) {
-        Identity identity = member.identity();
+        Identity identity = member.publicIdentity();
         if (Identities.isAdmitted(identity)) {
             view.setGroup(Identities.asKnownGroup(identity));
         }
@@ -204,8 +206,8 @@ public final class Membership implements ConnectionGuard {
         if (member.identity().getJoined() || member.identity().hasCurrent()) {
             throw new RefusedException(
                     (options.joins() ? "it joins a running group" : "the members of its group have changed")
-                            + ", but its Raft lacks the optional step 1G (membership changes). Write this step, or start the"
-                            + " server with --raft reference.");
+                            + ", but its Raft lacks the optional step 1G (membership changes). Write this step. Or let a"
+                            + " server with --raft reference, a new directory and a new address join the group in its place.");
         }
     }
 
@@ -278,9 +280,11 @@ public final class Membership implements ConnectionGuard {
         }));
     }
 
-    /** The reply to a greeting; empty if the server has stopped. */
+    /** The reply to a greeting; empty if the server has stopped, or cannot reply yet. */
     Optional<Greeting> replyTo(Greeting request) {
-        return getUnlessClosed(() -> member.handleGreeting(request));
+        return getUnlessClosed(() -> member.canReplyTo(request))
+                .filter(canReply -> canReply)
+                .flatMap(canReply -> getUnlessClosed(() -> member.handleGreeting(request)));
     }
 
     @Override
@@ -304,18 +308,20 @@ public final class Membership implements ConnectionGuard {
     }
 
     @Override
-    public Status check(Set<String> directoryIds, Optional<String> key) {
+    public void check(Set<String> directoryIds, Optional<String> key) throws StatusException {
         if (!key.orElse(directoryKey).equals(directoryKey)) {
-            return RequiredCluster.refusal(directory);
+            throw RequiredCluster.refusal(directory);
         } else if (directoryIds.isEmpty() || belongsTo(directoryIds)) {
-            return Status.OK;
+            return;
         }
         boolean knowsCluster = options.configLink().isPresent()
                 ? configServers().isPresent()
                 : Identities.isEstablished(member.identity());
-        return knowsCluster
+        throw knowsCluster
                 ? RequiredCluster.refusal(directory)
-                : Status.UNAVAILABLE.withDescription("the server does not know its cluster yet");
+                : Status.UNAVAILABLE
+                        .withDescription("the server does not know its cluster yet")
+                        .asException();
     }
 
     private boolean belongsTo(Set<String> directoryIds) {

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.grpc.ServiceDescriptor;
 import io.multiraft.host.RequestRules;
 import io.multiraft.host.membership.ConfigLink;
+import io.multiraft.host.membership.FormerGroups;
 import io.multiraft.host.membership.MemberOptions;
 import io.multiraft.host.rpc.Code;
 import io.multiraft.host.storage.NodeIdentity;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
  * @param diskBytesPerSecond a limit on the rate at which the server writes, for experiments; 0 for no limit
  * @param rules what the server demands of requests to the services of its lab
  * @param code for each layer that stores data, the code that it runs; empty if that is not known
+ * @param formerGroups the groups that have left, if this is a config server
  */
 public record ServerDefinition(
         NodeIdentity identity,
@@ -44,7 +46,8 @@ public record ServerDefinition(
         long diskBytesPerSecond,
 
         RequestRules rules,
-        Map<String, Code> code) {
+        Map<String, Code> code,
+        FormerGroups formerGroups) {
 
     public ServerDefinition {
         services = List.copyOf(services);
@@ -65,42 +68,119 @@ public record ServerDefinition(
     /** A copy for a server of a group that owns buckets. */
     public ServerDefinition withConfigLink(ConfigLink link) {
         return new ServerDefinition(
-                identity, raft, services, node, status, Optional.of(link), firstStart, diskBytesPerSecond, rules, code);
+                identity,
+                raft,
+                services,
+                node,
+                status,
+                Optional.of(link),
+                firstStart,
+                diskBytesPerSecond,
+                rules,
+                code,
+                formerGroups);
     }
 
     /** A copy with another value of {@link #firstStart}. */
     public ServerDefinition withFirstStart(boolean isFirstStart) {
         return new ServerDefinition(
-                identity, raft, services, node, status, configLink, isFirstStart, diskBytesPerSecond, rules, code);
+                identity,
+                raft,
+                services,
+                node,
+                status,
+                configLink,
+                isFirstStart,
+                diskBytesPerSecond,
+                rules,
+                code,
+                formerGroups);
     }
 
     /** A copy with another value of {@link #diskBytesPerSecond}. */
     public ServerDefinition withDiskRate(long bytesPerSecond) {
         return new ServerDefinition(
-                identity, raft, services, node, status, configLink, firstStart, bytesPerSecond, rules, code);
+                identity,
+                raft,
+                services,
+                node,
+                status,
+                configLink,
+                firstStart,
+                bytesPerSecond,
+                rules,
+                code,
+                formerGroups);
     }
 
     /** A copy with another node, usually one that wraps {@link #node}. */
     public ServerDefinition withNode(Node newNode) {
         return new ServerDefinition(
-                identity, raft, services, newNode, status, configLink, firstStart, diskBytesPerSecond, rules, code);
+                identity,
+                raft,
+                services,
+                newNode,
+                status,
+                configLink,
+                firstStart,
+                diskBytesPerSecond,
+                rules,
+                code,
+                formerGroups);
     }
 
     /** A copy with other {@link #rules}. */
     public ServerDefinition withRules(RequestRules newRules) {
         return new ServerDefinition(
-                identity, raft, services, node, status, configLink, firstStart, diskBytesPerSecond, newRules, code);
+                identity,
+                raft,
+                services,
+                node,
+                status,
+                configLink,
+                firstStart,
+                diskBytesPerSecond,
+                newRules,
+                code,
+                formerGroups);
     }
 
     /** A copy with another value of {@link #code}. */
     public ServerDefinition withCode(Map<String, Code> newCode) {
         return new ServerDefinition(
-                identity, raft, services, node, status, configLink, firstStart, diskBytesPerSecond, rules, newCode);
+                identity,
+                raft,
+                services,
+                node,
+                status,
+                configLink,
+                firstStart,
+                diskBytesPerSecond,
+                rules,
+                newCode,
+                formerGroups);
+    }
+
+    /** A copy for a config server. */
+    public ServerDefinition withFormerGroups(FormerGroups groups) {
+        return new ServerDefinition(
+                identity,
+                raft,
+                services,
+                node,
+                status,
+                configLink,
+                firstStart,
+                diskBytesPerSecond,
+                rules,
+                code,
+                groups);
     }
 
     MemberOptions memberOptions() {
         boolean joins = raft.position().joins();
-        return new MemberOptions(identity.kind(), address(), peers(), configLink, firstStart, joins, code);
+        return new MemberOptions(
+                identity.kind(), address(), peers(), configLink, firstStart, joins, code, formerGroups);
     }
 
     /** Defines a member of a group, whose {@code node} creates its Raft with {@code raft}. */
@@ -120,6 +200,7 @@ public record ServerDefinition(
                 /* firstStart= */ false,
                 /* diskBytesPerSecond= */ 0,
                 RequestRules.NONE,
-                /* code= */ Map.of());
+                /* code= */ Map.of(),
+                FormerGroups.NONE);
     }
 }

@@ -62,7 +62,8 @@ final class HistoryCheck {
     /** Notes a batch of a log that LevelDB will replay. */
     void addBatch(Path log, List<InternalEntry> batch) {
         if (!batch.isEmpty()) {
-            writesByLog.merge(log, Range.closed(sequenceOf(batch.getFirst()), sequenceOf(batch.getLast())), Range::span);
+            writesByLog.merge(
+                    log, Range.closed(sequenceOf(batch.getFirst()), sequenceOf(batch.getLast())), Range::span);
         }
     }
 

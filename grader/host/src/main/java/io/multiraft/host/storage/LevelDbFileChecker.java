@@ -68,7 +68,8 @@ final class LevelDbFileChecker {
      * @param trustsManifest false in a rescue if the manifest may be that of a backup
      * @throws DataDirectoryException if a file is corrupt or missing, or belongs to another time
      */
-    static LevelDbFileChecker check(DataDirectory directory, boolean trustsManifest) throws IOException, DataDirectoryException {
+    static LevelDbFileChecker check(DataDirectory directory, boolean trustsManifest)
+            throws IOException, DataDirectoryException {
         SyncedFiles.createFolder(directory.databasePath());
         LevelDbFileChecker checker = new LevelDbFileChecker(directory);
         if (!checker.isNew) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
-import java.io.Closeable;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
@@ -9,6 +8,7 @@ import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.StorageView;
 import io.multiraft.storage.WriteBatch;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@
 package io.multiraft.host.transport;
 
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
+import io.grpc.StatusException;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.node.Address;
 import java.util.List;
@@ -15,10 +15,8 @@ public interface ConnectionGuard {
     /** The guard of a node that is no member of a group. It accepts all calls. */
     ConnectionGuard NONE = new ConnectionGuard() {};
 
-    /** Returns {@code OK} if this server is the one that a caller means; see {@link RequiredCluster}. */
-    default Status check(Set<String> directoryIds, Optional<String> directoryKey) {
-        return Status.OK;
-    }
+    /** Refuses a call unless this server is the one that a caller means; see {@link RequiredCluster}. */
+    default void check(Set<String> directoryIds, Optional<String> directoryKey) throws StatusException {}
 
     /** The gRPC services through which guards talk to each other. */
     default List<ServerServiceDefinition> services() {

@@ -230,7 +230,7 @@ final class PeerConnection {
             if (status.getCode() == ExchangeHandler.REFUSED.getCode()) {
                 guard.refusedBy(peer);
             } else if (status.getCode() == Status.Code.NOT_FOUND) { // see RequiredCluster
-                listener.connectFailed(peer, status.asException());
+                listener.connectFailed(peer, status.asException(trailers));
             }
             handleClosedStream(this);
         }

@@ -7,9 +7,12 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.node.Address;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -30,7 +33,10 @@ public record RequiredCluster(Set<String> directoryIds, Function<Address, Option
             Metadata.Key.of("multiraft-cluster", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> KEY =
             Metadata.Key.of("multiraft-directory", Metadata.ASCII_STRING_MARSHALLER);
-    private static final String REFUSAL = "the server belongs to another cluster; its data directory is ";
+
+    /** The trailer of a refusal, with the path of the server's data directory in UTF-8. */
+    private static final Metadata.Key<byte[]> REFUSING_DIRECTORY =
+            Metadata.Key.of("multiraft-refusing-directory-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
     /** A copy that requires the cluster of {@code group}, which must be {@linkplain KnownGroups#isComplete complete}. */
     public RequiredCluster withGroup(KnownGroup group) {
@@ -46,15 +52,19 @@ public record RequiredCluster(Set<String> directoryIds, Function<Address, Option
     }
 
     /** The answer of the server with this data directory to a call that is meant for another cluster. */
-    public static Status refusal(Path directory) {
-        return Status.NOT_FOUND.withDescription(REFUSAL + directory);
+    public static StatusException refusal(Path directory) {
+        Metadata trailers = new Metadata();
+        trailers.put(REFUSING_DIRECTORY, directory.toString().getBytes(StandardCharsets.UTF_8));
+        return Status.NOT_FOUND
+                .withDescription("the server belongs to another cluster; its data directory is " + directory)
+                .asException(trailers);
     }
 
     /** If {@code failure} is a {@link #refusal}, the data directory of the server that has sent it. */
     public static Optional<String> refusingDirectory(Throwable failure) {
-        return Optional.ofNullable(Status.fromThrowable(failure).getDescription())
-                .filter(description -> description.startsWith(REFUSAL))
-                .map(description -> description.substring(REFUSAL.length()));
+        return Optional.ofNullable(Status.trailersFromThrowable(failure))
+                .map(trailers -> trailers.get(REFUSING_DIRECTORY))
+                .map(path -> new String(path, StandardCharsets.UTF_8));
     }
 
     /** Lets {@code guard} check the headers of all calls. */
@@ -64,8 +74,13 @@ public record RequiredCluster(Set<String> directoryIds, Function<Address, Option
             public <Q, R> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
                 Set<String> ids = headers.containsKey(IDS) ? ImmutableSet.copyOf(headers.getAll(IDS)) : Set.of();
-                Status status = guard.check(ids, Optional.ofNullable(headers.get(KEY)));
-                return status.isOk() ? next.startCall(call, headers) : ExchangeHandler.refuse(call, status);
+                try {
+                    guard.check(ids, Optional.ofNullable(headers.get(KEY)));
+                } catch (StatusException e) {
+                    call.close(e.getStatus(), Objects.requireNonNullElseGet(e.getTrailers(), Metadata::new));
+                    return new ServerCall.Listener<>() {};
+                }
+                return next.startCall(call, headers);
             }
         };
     }

@@ -112,6 +112,7 @@ class ConfigServerCheckTest implements Network {
         return new Member(
                 identity.removePeers(address).build(),
                 /* firstStart= */ true,
+                FormerGroups.NONE,
                 this,
                 stored -> {},
                 new Problems(warning -> {}, warning -> {}));

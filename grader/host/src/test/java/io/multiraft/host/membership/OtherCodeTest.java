@@ -56,7 +56,8 @@ class OtherCodeTest {
 
         assertThat(betweenMembers(mine, withStore(other, code("/mine", "2")))).isEmpty();
         assertThat(betweenMembers(mine, withStore(other, code("/copy", "1")))).isEmpty();
-        assertThat(betweenMembers(mine, withStore(other, code("/friend", "2")))).isPresent();
+        assertThat(betweenMembers(mine, withStore(other, code("/friend", "2"))).orElseThrow())
+                .contains("different sources", "start them again with their directories");
     }
 
     @Test

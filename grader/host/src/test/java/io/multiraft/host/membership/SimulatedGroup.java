@@ -170,7 +170,12 @@ final class SimulatedGroup {
         Incarnation(int server, boolean firstStart) {
             this.server = server;
             member = new Member(
-                    disks.get(server), firstStart, this, this::store, new Problems(warnings::add, warnings::add));
+                    disks.get(server),
+                    firstStart,
+                    FormerGroups.NONE,
+                    this,
+                    this::store,
+                    new Problems(warnings::add, warnings::add));
         }
 
         private void store(Identity changed) {

@@ -124,7 +124,8 @@ class TombstonesTest {
 
     private long storedTombstones() throws Exception {
         try (DataDirectory directory = DataDirectory.open(folder, TestEngine.SELF)) {
-            return LevelDbFileChecker.check(directory, /* trustsManifest= */ true).tombstones();
+            return LevelDbFileChecker.check(directory, /* trustsManifest= */ true)
+                    .tombstones();
         }
     }
 }

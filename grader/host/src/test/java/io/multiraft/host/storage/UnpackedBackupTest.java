@@ -8,10 +8,10 @@ import com.google.protobuf.ByteString;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -75,8 +75,8 @@ class UnpackedBackupTest {
         Path backup = TestFiles.copy(directory, newPath());
         for (int start = 0; start < 3; start++) {
             engine.open(directory, LIMITS).close();
-            for (Path mixed : List.of(
-                    lay(backup, directory, Overlay.ALL_FILES), lay(directory, backup, Overlay.ALL_FILES))) {
+            for (Path mixed :
+                    List.of(lay(backup, directory, Overlay.ALL_FILES), lay(directory, backup, Overlay.ALL_FILES))) {
                 assertThatThrownBy(() -> LevelDbStorage.requireUsable(mixed))
                         .hasMessageContainingAll(REFUSAL, "To restore a backup");
                 assertThatThrownBy(() -> engine.open(mixed, LIMITS)).hasMessageContaining(REFUSAL);
@@ -127,7 +127,11 @@ class UnpackedBackupTest {
                 DirectoryCopy.open(mixed, TestEngine.SELF, notice -> {}, ByteString.EMPTY, damages::add)) {
             model.assertIsIn(rescued);
         }
-        assertThat(damages).singleElement().extracting(Damage::problem).asString().contains(REFUSAL);
+        assertThat(damages)
+                .singleElement()
+                .extracting(Damage::problem)
+                .asString()
+                .contains(REFUSAL);
     }
 
     private void checkAllPairs(long seed, int runs) throws Exception {
@@ -179,7 +183,8 @@ class UnpackedBackupTest {
 
     private void check(State earlier, State later, Overlay overlay) throws IOException {
         Path mixed = lay(earlier.path(), later.path(), overlay);
-        String description = overlay + " of " + earlier.path().getFileName() + " over " + later.path().getFileName();
+        String description = overlay + " of " + earlier.path().getFileName() + " over "
+                + later.path().getFileName();
         Map<Path, Integer> before = hashesOf(mixed);
         try (LevelDbStorage storage = engine.open(mixed, LIMITS)) {
             Map<Long, ByteString> content = StoreModel.contentOf(storage);

@@ -14,16 +14,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Asks the groups that a change of the configuration concerns. A group need not run when it joins, so silence is only
- * a reason for a warning.
+ * Asks the groups that a change of the configuration concerns. Silence is only a reason for a warning here;
+ * {@link ReceiverCheck} refuses a change that would give buckets to a silent group.
  */
-public final class ChangeCheck {
+final class ChangeCheck {
 
     private ChangeCheck() {}
 
     /** Why {@code servers} cannot be the group {@code gid}, if those that reply show it. */
-    public static Optional<String> findWrongAddress(
-            long gid, List<Address> servers, CurrentMembers members, GrpcCalls calls) {
+    static Optional<String> findWrongAddress(long gid, List<Address> servers, CurrentMembers members, GrpcCalls calls) {
         List<ServerStatus> statuses = StatusQuery.query(servers, calls).servers();
         List<ServerStatus> withoutFormerMembers = statuses.stream()
                 .filter(each -> each.reachable()
@@ -62,7 +61,7 @@ public final class ChangeCheck {
     }
 
     /** A line for each group that has joined, or must transfer buckets, but does not answer or has no successor. */
-    public static List<String> warnings(Config before, Config after, GrpcCalls calls) {
+    static List<String> warnings(Config before, Config after, GrpcCalls calls) {
         List<String> warnings = new ArrayList<>();
         concernedGroups(before, after).forEach((gid, servers) -> {
             List<String> silent = StatusQuery.query(servers, calls).servers().stream()

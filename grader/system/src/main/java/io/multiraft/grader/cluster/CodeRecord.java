@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -46,19 +47,21 @@ public record CodeRecord(Map<String, Writer> layers) {
      * The {@link Code} that has last run on the data of a layer.
      *
      * @param repository empty if no code has run on it since an earlier release
+     * @param firstVersion the version that has first run on it; null up to release 3.0.0
+     * @param containsData whether the directory was inside that repository, and thus moves with it; null up to release 3.0.0
      */
-    record Writer(String repository, String version, Knowledge known) {
-        static Writer of(Code code, Knowledge known) {
-            return new Writer(code.getRepository(), code.getVersion(), known);
+    record Writer(String repository, String version, Knowledge known, String firstVersion, Boolean containsData) {
+        static Writer ofEarlierRelease(String repository, Knowledge known) {
+            return new Writer(repository, /* version= */ repository, known, null, null);
         }
 
-        /** Whether {@code code} does not contradict what is known. */
-        boolean admits(Code code) {
-            return switch (known) {
-                case REPOSITORY -> repository.equals(code.getRepository()) || version.equals(code.getVersion());
-                case SOME_LEARNER -> !code.getRepository().equals(ServerCode.REFERENCE);
-                case NOTHING -> true;
-            };
+        /** Whether sources with another version than that of {@code code} have run on the data. */
+        boolean hadOtherSourcesThan(Code code) {
+            return !version.isEmpty() && !(version.equals(code.getVersion()) && version.equals(firstOr(version)));
+        }
+
+        private String firstOr(String next) {
+            return Objects.requireNonNullElse(firstVersion, version.isEmpty() ? next : version);
         }
     }
 
@@ -95,9 +98,9 @@ public record CodeRecord(Map<String, Writer> layers) {
 
     private static Writer writerIn(Identity identity, String label) {
         return switch (identity.getCodeOrDefault(label, Author.UNKNOWN_AUTHOR)) {
-            case REFERENCE -> new Writer(ServerCode.REFERENCE, ServerCode.REFERENCE, Knowledge.REPOSITORY);
-            case LEARNER -> new Writer("", "", Knowledge.SOME_LEARNER);
-            default -> new Writer("", "", Knowledge.NOTHING);
+            case REFERENCE -> Writer.ofEarlierRelease(Repositories.REFERENCE, Knowledge.REPOSITORY);
+            case LEARNER -> Writer.ofEarlierRelease("", Knowledge.SOME_LEARNER);
+            default -> Writer.ofEarlierRelease("", Knowledge.NOTHING);
         };
     }
 
@@ -111,11 +114,17 @@ public record CodeRecord(Map<String, Writer> layers) {
     }
 
     /** A copy in which {@code code} has run on the data of the layer {@code label}. An assumption stays one. */
-    CodeRecord with(String label, Code code) {
+    CodeRecord with(String label, Code code, boolean containsData) {
+        Writer before = layers.getOrDefault(label, new Writer("", "", Knowledge.REPOSITORY, null, null));
         Map<String, Writer> changed = new HashMap<>(layers);
         changed.put(
                 label,
-                Writer.of(code, layers.containsKey(label) ? layers.get(label).known() : Knowledge.REPOSITORY));
+                new Writer(
+                        code.getRepository(),
+                        code.getVersion(),
+                        before.known(),
+                        before.firstOr(code.getVersion()),
+                        containsData));
         return new CodeRecord(changed);
     }
 

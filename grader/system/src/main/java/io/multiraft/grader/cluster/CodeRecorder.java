@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -109,7 +110,11 @@ final class CodeRecorder {
 
     private void save() {
         CodeRecord before = record;
-        storing.forEach(layer -> record = record.with(layer.label(), running.get(layer.label())));
+        storing.forEach(layer -> {
+            Code code = running.get(layer.label());
+            boolean containsData = Repositories.around(directory, layer).equals(Optional.of(code.getRepository()));
+            record = record.with(layer.label(), code, containsData);
+        });
         if (!record.equals(before) || storing.isEmpty()) {
             record.write(directory);
         }

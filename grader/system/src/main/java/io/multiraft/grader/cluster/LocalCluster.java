@@ -103,7 +103,11 @@ public record LocalCluster(
         SortedMap<Long, List<Address>> groups = file.groups(folder);
         List<Address> firstGroup = groups.get(groups.firstKey());
         Address first = (file.isSharded() ? configServers : firstGroup).get(0);
-        requireUnchanged(folder, "--groups", shape.groupCount(), file.isSharded() ? groups.size() : 0);
+        if (!file.isSharded()) {
+            requireUnchanged(folder, "--groups", shape.groupCount(), 0);
+        } else if (shape.groupCount().orElse(groups.size()) != groups.size()) {
+            throw new CannotRunException(Text.format("cluster.other-number-of-groups", folder, groups.size()));
+        }
         requireUnchanged(folder, "--replicas", shape.serversPerGroup(), firstGroup.size());
         if (shape.firstPort().orElse(0) != 0) {
             requireUnchanged(folder, "--port", shape.firstPort(), portOf(first));

@@ -40,14 +40,14 @@ public final class LostGroup {
     private final GroupClient configClient;
     private final GroupSurvey config;
     private final BucketHolders holders = new BucketHolders();
-    private final HolderReports reports;
+    private final GroupReports reports;
 
     public LostGroup(long gid, List<Address> configServers, UnaryCalls calls) {
         this.gid = gid;
         this.calls = calls;
         this.configClient = new GroupClient(configServers, calls);
         this.config = configClient.survey();
-        this.reports = new HolderReports(config, calls);
+        this.reports = new GroupReports(config, calls);
     }
 
     /**
@@ -129,7 +129,7 @@ public final class LostGroup {
     /** Those of {@code held} whose data no later owner is known to have received. */
     private List<Holder> notPassedOn(List<Holder> held) {
         return held.stream()
-                .filter(holder -> holders.after(holder).noneMatch(reports::hasReceived))
+                .filter(holder -> holders.after(holder).noneMatch(this::hasReceived))
                 .toList();
     }
 
@@ -160,15 +160,14 @@ public final class LostGroup {
 
     private void requireFrozenCopies(List<Holder> needed) {
         List<Holder> withoutCopy = needed.stream()
-                .filter(holder ->
-                        holders.before(holder).filter(reports::canSend).isEmpty())
+                .filter(holder -> holders.before(holder).filter(this::canSend).isEmpty())
                 .toList();
         if (withoutCopy.isEmpty()) {
             return;
         }
         List<Long> silent = needed.stream()
                 .flatMap(holder -> Stream.concat(holders.before(holder).stream(), holders.after(holder)))
-                .filter(reports::isSilent)
+                .filter(holder -> reports.fetch(holder).isEmpty())
                 .map(Holder::gid)
                 .distinct()
                 .sorted()
@@ -178,6 +177,16 @@ public final class LostGroup {
                 silent.isEmpty()
                         ? Text.of("cluster.only-copy-is-lost", gid, atRisk, Text.page("docs/export.md"))
                         : Text.of("cluster.copies-unconfirmed", gid, atRisk, Text.list(silent)));
+    }
+
+    private boolean hasReceived(Holder holder) {
+        return reports.fetch(holder)
+                .filter(report -> report.hasReceived(holder))
+                .isPresent();
+    }
+
+    private boolean canSend(Holder holder) {
+        return reports.fetch(holder).filter(report -> report.canSend(holder)).isPresent();
     }
 
     /** What only the lost group may have: whole buckets, and the writes that a frozen copy lacks. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.ConfigLayers;
@@ -10,7 +13,7 @@ import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.node.Address;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 
 /**
- * Keeps a change of the configuration from giving buckets to a group that the config servers would refuse. No later change
- * would bring these buckets back, because their next owner must get them from that group.
+ * Keeps a change of the configuration from giving buckets to a group that cannot take them. No later change would bring
+ * these buckets back, because their next owner must get them from that group.
  */
 public record ReceiverCheck(List<Address> configServers, UnaryCalls calls, LongPredicate hasLostDirectories) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -31,33 +34,73 @@ public record ReceiverCheck(List<Address> configServers, UnaryCalls calls, LongP
         this(configServers, calls, (long gid) -> local.hasLostDirectories(configServers, gid));
     }
 
+    /** A group that joins or may gain buckets. It {@code mustAnswer} if it may gain some, unless the user waives that. */
+    private record Receiver(long gid, List<Address> servers, boolean mustAnswer) {}
+
     /**
      * Why {@code change} must not be applied to the {@code latest} configuration.
      *
-     * @param patience how long to wait for groups that have run before, and may be starting
+     * @param patience how long to wait for groups that may be starting
+     * @param allowsUnreachable whether buckets may go to a group that does not answer, but may merely be stopped
      */
-    public Optional<Text> findObstacle(Config latest, ConfigCommand change, Duration patience) {
+    public Optional<Text> findObstacle(
+            Config latest, ConfigCommand change, Duration patience, boolean allowsUnreachable) {
         long deadlineNanos = calls.nanoTime() + patience.toNanos();
-        Map<Long, List<Address>> doubtful = receivers(latest, change);
+        List<Receiver> doubtful = receivers(latest, change, allowsUnreachable);
         while (true) {
             GroupSurvey config = new GroupClient(configServers, calls).survey();
-            for (long gid : List.copyOf(doubtful.keySet())) {
-                GroupSurvey group =
-                        new GroupClient(CurrentMembers.knownTo(config).of(gid, doubtful.get(gid)), calls).survey();
-                if (hasOtherConfigServers(group, config)) {
-                    return Optional.of(
-                            Text.of("cluster.group-of-other-cluster", gid, Addresses.format(doubtful.get(gid))));
-                } else if (config.group().isPresent() && canStart(gid, group, config)) {
-                    doubtful.remove(gid);
+            List<Text> obstacles = new ArrayList<>();
+            for (Receiver receiver : List.copyOf(doubtful)) {
+                List<Address> servers = CurrentMembers.knownTo(config).of(receiver.gid(), receiver.servers());
+                GroupSurvey group = new GroupClient(servers, calls).survey();
+                Optional<Text> mismatch = findMismatch(receiver, group, config, latest);
+                if (mismatch.isPresent()) {
+                    return mismatch;
+                }
+                boolean canStart = canStart(receiver.gid(), group, config);
+                boolean isMissing = receiver.mustAnswer() && !(canStart && answers(receiver.gid(), group));
+                if (config.group().isPresent() && canStart && !isMissing) {
+                    doubtful.remove(receiver);
+                } else {
+                    judgeSilence(receiver.gid(), servers, config, isMissing).ifPresent(obstacles::add);
                 }
             }
             if (doubtful.isEmpty() || calls.nanoTime() - deadlineNanos >= 0) {
-                return doubtful.keySet().stream()
-                        .flatMap(gid -> judgeSilence(gid, doubtful.get(gid), config).stream())
-                        .findFirst();
+                return obstacles.stream().findFirst();
             }
             calls.await(new CompletableFuture<>(), POLL_INTERVAL);
         }
+    }
+
+    /** What the replies of a group show to be wrong with it. */
+    private static Optional<Text> findMismatch(
+            Receiver receiver, GroupSurvey group, GroupSurvey config, Config latest) {
+        if (hasOtherConfigServers(group, config)) {
+            return Optional.of(
+                    Text.of("cluster.group-of-other-cluster", receiver.gid(), Addresses.format(receiver.servers())));
+        }
+        return group.group()
+                .filter(joining ->
+                        !latest.groups().containsKey(receiver.gid()) && hasOtherStore(joining, config, latest))
+                .map(joining -> Text.of("cluster.group-with-other-store", receiver.gid()));
+    }
+
+    /** The config servers refuse a new group with other code themselves, but not one that has left and returns. */
+    private static boolean hasOtherStore(KnownGroup joining, GroupSurvey config, Config latest) {
+        List<KnownGroup> present = latest.groups().keySet().stream()
+                .flatMap(gid -> config.shardGroup(gid).stream())
+                .filter(known -> known.containsRunningCode(KnownGroups.STORE_LAYER))
+                .toList();
+        return !present.isEmpty()
+                && present.stream()
+                        .allMatch(known -> KnownGroups.differ(
+                                KnownGroups.STORE_LAYER, joining.getRunningCodeMap(), known.getRunningCodeMap()));
+    }
+
+    private static boolean answers(long gid, GroupSurvey group) {
+        return group.isMajority(group.views().keySet())
+                && group.views().values().stream()
+                        .allMatch(view -> view.getName().equals(GroupSurvey.nameOf(gid)));
     }
 
     private static boolean hasOtherConfigServers(GroupSurvey group, GroupSurvey config) {
@@ -73,36 +116,49 @@ public record ReceiverCheck(List<Address> configServers, UnaryCalls calls, LongP
                 .orElse(true);
     }
 
-    /** A silent group counts as stopped, unless its servers were refused or its directories are known to be gone. */
-    private Optional<Text> judgeSilence(long gid, List<Address> servers, GroupSurvey config) {
+    /** No option helps if the servers of a silent group were refused, or if its directories are known to be gone. */
+    private Optional<Text> judgeSilence(long gid, List<Address> servers, GroupSurvey config, boolean isMissing) {
         if (!config.refusing(gid).isEmpty()) {
             return Optional.of(Text.of("cluster.group-was-refused", gid));
+        } else if (config.shardGroup(gid).isPresent() && hasLostDirectories.test(gid)) {
+            return Optional.of(Text.of("cluster.group-has-run-before", gid, Addresses.format(servers)));
         }
-        return config.shardGroup(gid)
-                .filter(known -> hasLostDirectories.test(gid))
-                .map(known -> Text.of(
-                        "cluster.group-has-run-before",
-                        gid,
-                        Addresses.format(CurrentMembers.knownTo(config).of(gid, servers))));
+        return isMissing
+                ? Optional.of(Text.of("cluster.receiver-does-not-answer", gid, Addresses.format(servers)))
+                : Optional.empty();
     }
 
-    /** The groups that join, or may gain buckets. How the buckets are rebalanced is up to the code of the config servers. */
-    private static Map<Long, List<Address>> receivers(Config latest, ConfigCommand change) {
+    private static List<Receiver> receivers(Config latest, ConfigCommand change, boolean allowsUnreachable) {
         Map<Long, List<Address>> groups = new TreeMap<>(latest.groups());
-        if (change.hasMove()) {
-            groups.keySet().retainAll(Set.of(change.getMove().getGid()));
-            return groups;
-        }
         change.getLeave().getGidsList().forEach(groups::remove);
         change.getJoin()
                 .getGroupsList()
                 .forEach(group -> groups.putIfAbsent(group.getGid(), ConfigEncoding.decodeAddresses(group)));
-        double share = change.getJoin().getNoRebalance()
-                ? 0
-                : (double) latest.buckets().size() / groups.size();
-        groups.keySet()
-                .removeIf(gid ->
-                        latest.groups().containsKey(gid) && Collections.frequency(latest.buckets(), gid) >= share);
-        return groups;
+        Set<Long> gainers = gainers(latest, change, groups.keySet());
+        List<Receiver> receivers = new ArrayList<>();
+        groups.forEach((gid, servers) -> {
+            if (gainers.contains(gid) || !latest.groups().containsKey(gid)) {
+                receivers.add(new Receiver(gid, servers, gainers.contains(gid) && !allowsUnreachable));
+            }
+        });
+        return receivers;
+    }
+
+    /**
+     * Those of the {@code gids} after the change that may gain buckets. Which ones do is up to the code of the config
+     * servers, but it balances the buckets and moves as few as possible.
+     */
+    private static Set<Long> gainers(Config latest, ConfigCommand change, Set<Long> gids) {
+        if (change.hasMove()) {
+            return Set.of(change.getMove().getGid());
+        } else if (change.getJoin().getNoRebalance() || gids.isEmpty()) {
+            return Set.of();
+        }
+        Multiset<Long> owners = HashMultiset.create(latest.buckets());
+        int share = owners.size() / gids.size();
+        long largerShares =
+                gids.stream().filter(gid -> owners.count(gid) > share).count();
+        int mostAfterGain = largerShares < owners.size() % gids.size() ? share + 1 : share;
+        return Sets.filter(gids, gid -> owners.count(gid) < mostAfterGain);
     }
 }

@@ -7,6 +7,7 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
@@ -90,24 +91,42 @@ public final class RepositoryClients implements ClientProvider {
 
     /** Loads the client {@code layer}, for servers that run {@code ofServers}. */
     public Implementations load(Layer layer, Optional<Code> ofServers) {
-        ImplementationChoice choice =
-                chosen.apply(layer).map(ImplementationChoice::all).orElseGet(() -> byDefault(layer, ofServers));
-        return new Implementations(compiler.compile(choice, List.of(layer)));
+        return chosen.apply(layer)
+                .map(implementation -> load(layer, ImplementationChoice.all(implementation)))
+                .orElseGet(() -> loadByDefault(layer, ofServers));
     }
 
-    private ImplementationChoice byDefault(Layer layer, Optional<Code> ofServers) {
-        ImplementationChoice preferred = ofServers
-                .filter(code -> compiler.findVersion(layer, code.getVersion()).isPresent())
-                .filter(code ->
-                        ServerCode.versionIn(code.getRepository(), layer).equals(Optional.of(code.getVersion())))
-                .map(code -> ImplementationChoice.all("mine").with(layer, code.getRepository()))
-                .orElseGet(() -> Course.of(home).withGivenLabs(ImplementationChoice.all("mine")));
-        return preferred.of(layer).equals(ServerCode.REFERENCE)
-                ? preferred
-                : compiler.replaceUnfinishedLayers(
-                        ImplementationChoice.all(preferred.of(layer)),
-                        LabStep::isOptional,
-                        List.of(layer),
-                        notice -> {});
+    /** Like {@link #load}, whatever the user has chosen. The present sources matter only if the servers' code will not do. */
+    public Implementations loadByDefault(Layer layer, Optional<Code> ofServers) {
+        return ofServers
+                .filter(code -> !code.getIsUnfinished())
+                .flatMap(code -> compiler.findVersion(layer, code.getVersion()))
+                .map(classes -> new Implementations(new CompiledLayers(Map.of(layer, classes))))
+                .orElseGet(() -> loadOwnOrReference(layer));
+    }
+
+    private Implementations loadOwnOrReference(Layer layer) {
+        String own = Course.of(home)
+                .withGivenLabs(ImplementationChoice.all(Repositories.MINE))
+                .of(layer);
+        ImplementationChoice reference = ImplementationChoice.all(Repositories.REFERENCE);
+        if (own.equals(Repositories.REFERENCE)) {
+            return load(layer, reference);
+        }
+        try {
+            return load(
+                    layer,
+                    compiler.replaceUnfinishedLayers(
+                            ImplementationChoice.all(own), LabStep::isOptional, List.of(layer), notice -> {}));
+        } catch (ImplementationException e) {
+            if (!compiler.hasReference(layer)) {
+                throw e;
+            }
+            return load(layer, reference); // the learner is in the middle of an edit
+        }
+    }
+
+    private Implementations load(Layer layer, ImplementationChoice choice) {
+        return new Implementations(compiler.compile(choice, List.of(layer)));
     }
 }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import static io.multiraft.grader.cluster.Repositories.MINE;
+import static io.multiraft.grader.cluster.Repositories.REFERENCE;
+
 import com.google.common.collect.Maps;
 import io.multiraft.grader.cluster.CodeRecord.Knowledge;
-import io.multiraft.grader.cluster.CodeRecord.Writer;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.options.LayerOptions;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.Code;
@@ -20,32 +20,28 @@ import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.LevelDbStorage;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The code that servers run on their data. A layer that has stored something runs the code in its {@link CodeRecord}, and
  * an option may only confirm that code. For all other layers, the options and their defaults decide (ADR 53).
  */
 public final class ServerCode {
-    static final String REFERENCE = "reference";
-    private static final String MINE = "mine";
-
     private final Path data;
+    private final List<Layer> layers;
     private final LayerOptions options;
     private final Consumer<String> notices;
     private final Map<Layer, String> choice = new EnumMap<>(Layer.class);
+    private final Map<Layer, Code> running = new EnumMap<>(Layer.class);
     private final Implementations implementations;
 
     /**
@@ -57,33 +53,21 @@ public final class ServerCode {
     public ServerCode(
             Path data, List<CodeRecord> records, List<Layer> layers, LayerOptions options, Consumer<String> notices) {
         this.data = data;
+        this.layers = layers;
         this.options = options;
         this.notices = notices;
-        Map<Layer, Writer> followed = new EnumMap<>(Layer.class);
+        Map<Layer, StoredLayer> stored = storedLayers(records);
         Set<String> defaults = new LinkedHashSet<>();
         for (Layer layer : layers) {
-            Optional<Writer> writer = writersOf(layer, records).findFirst().filter(any -> !options.isSpecified(layer));
-            writer.ifPresent(found -> followed.put(layer, found));
-            if (layer == Layer.SHARD_CLIENT && followed.containsKey(Layer.SHARD) && !options.isSpecified(layer)) {
-                choice.put(layer, choice.get(Layer.SHARD));
-            } else if (writer.isPresent()) {
-                choice.put(layer, follow(layer, writer.get(), () -> byOptions(layer, layers, notice -> {})));
-            } else {
-                choice.put(layer, byOptions(layer, layers, defaults::add));
-            }
+            choose(layer, stored, defaults::add).ifPresent(implementation -> choice.put(layer, implementation));
         }
-        implementations = new Implementations(
-                new LayerCompiler(LabHome.path()).compile(new ImplementationChoice(MINE, choice), layers));
-        requireAdmitted(records);
+        requireAdmitted(
+                stored.values(), layer -> Optional.ofNullable(choice.get(layer)).map(Repositories::of));
+        LayerCompiler compiler = new LayerCompiler(LabHome.path());
+        implementations = new Implementations(compiler.compile(new ImplementationChoice(MINE, choice), layers));
+        layers.forEach(layer -> running.put(layer, describeCode(layer, compiler)));
         defaults.forEach(notices);
-        if (!followed.isEmpty()) {
-            boolean isKnown = followed.values().stream().allMatch(writer -> writer.known() == Knowledge.REPOSITORY);
-            Text code = describe(Maps.filterKeys(choice, followed::containsKey));
-            notices.accept(
-                    isKnown
-                            ? Text.format("cluster.recorded-code", data, code)
-                            : Text.format("cluster.assumed-code", data, code));
-        }
+        announce(stored.values());
     }
 
     /** Like the constructor, for servers with these {@code directories} in {@code data}, which need not exist yet. */
@@ -103,100 +87,92 @@ public final class ServerCode {
         return new ServerCode(data, records, layers, options, notices);
     }
 
-    /** The best known ones come first. */
-    private static Stream<Writer> writersOf(Layer layer, List<CodeRecord> records) {
-        return records.stream()
-                .map(record -> record.layers().get(layer.label()))
-                .filter(Objects::nonNull)
-                .sorted(Comparator.comparing(Writer::known));
+    private Map<Layer, StoredLayer> storedLayers(List<CodeRecord> records) {
+        Map<Layer, StoredLayer> stored = new EnumMap<>(Layer.class);
+        layers.forEach(layer -> StoredLayer.in(data, layer, records).ifPresent(found -> stored.put(layer, found)));
+        return stored;
+    }
+
+    /** The implementation of {@code layer}; empty if only the user can say which code has written its data. */
+    private Optional<String> choose(Layer layer, Map<Layer, StoredLayer> stored, Consumer<String> onNotice) {
+        if (options.isSpecified(layer)) {
+            return Optional.of(byOptions(layer, onNotice));
+        } else if (layer == Layer.SHARD_CLIENT && stored.containsKey(Layer.SHARD)) {
+            return Optional.ofNullable(choice.get(Layer.SHARD));
+        } else if (!stored.containsKey(layer)) {
+            return Optional.of(byOptions(layer, onNotice));
+        }
+        return stored.get(layer)
+                .findRepository()
+                .map(Repositories::implementationOf)
+                .or(() -> Optional.of(byOptions(layer, notice -> {})).filter(stored.get(layer)::canOnlyBeOf));
     }
 
     /** A Raft counts as unfinished until step 2D. If it is the only layer, the reference must not replace it. */
-    private String byOptions(Layer layer, List<Layer> layers, Consumer<String> onNotice) {
+    private String byOptions(Layer layer, Consumer<String> onNotice) {
         return layers.size() == 1
                 ? options.choiceInCourse(layers, onNotice).of(layer)
                 : options.runnableChoice(LabStep::isOptional, List.of(layer), onNotice)
                         .of(layer);
     }
 
-    private String follow(Layer layer, Writer writer, Supplier<String> byDefault) {
-        if (writer.repository().isEmpty()) {
-            // Without a record, only the reference can have written it, unless this repository has other code.
-            String usual = byDefault.get();
-            if (usual.equals(REFERENCE) != (writer.known() == Knowledge.NOTHING)) {
-                throw new CannotRunException(
-                        Text.format("cluster.unknown-code", data, layer.lab(), "--" + layer.label()));
+    private void requireAdmitted(Collection<StoredLayer> stored, Function<Layer, Optional<String>> repositories) {
+        CodeRefusal refusal = new CodeRefusal();
+        for (StoredLayer each : stored) {
+            boolean isNamed = options.isSpecified(each.layer());
+            if (repositories
+                    .apply(each.layer())
+                    .filter(chosen -> each.admits(chosen, isNamed))
+                    .isEmpty()) {
+                refusal.add(each);
+            } else if (isNamed && each.findRepository().isEmpty()) {
+                refusal.keepOption(each.layer(), choice.get(each.layer()));
             }
-            return usual;
         }
-        boolean isMine = versionIn(repositoryOf(MINE), layer).equals(Optional.of(writer.version()));
-        boolean isGone = versionIn(writer.repository(), layer).isEmpty();
-        // this repository has been moved, or has been copied together with its data
-        if (isMine && (isGone || data.toAbsolutePath().normalize().startsWith(LabHome.path()))) {
-            return MINE;
-        } else if (isGone) {
-            throw codeIsGone(layer, writer);
+        refusal.throwIfAny(data);
+    }
+
+    private Code describeCode(Layer layer, LayerCompiler compiler) {
+        String implementation = choice.get(layer);
+        boolean hasClient = layer == Layer.KV || layer == Layer.SHARD;
+        return Code.newBuilder()
+                .setRepository(Repositories.of(implementation))
+                .setVersion(implementations.versionOf(layer))
+                .setIsUnfinished(hasClient
+                        && !implementation.equals(REFERENCE)
+                        && !compiler.unfinishedSteps(ImplementationChoice.all(implementation), layer).stream()
+                                .allMatch(LabStep::isOptional))
+                .build();
+    }
+
+    /** Says which code the records have chosen, and whose sources are not those that have written the data. */
+    private void announce(Collection<StoredLayer> stored) {
+        List<String> editedLabs = stored.stream()
+                .filter(each -> each.hadOtherSourcesThan(codeOf(each.layer())))
+                .map(each -> each.layer().lab())
+                .toList();
+        List<StoredLayer> followed = stored.stream()
+                .filter(each -> !options.isSpecified(each.layer()))
+                .toList();
+        if (!followed.isEmpty()) {
+            Text code = describe(Maps.filterKeys(
+                    choice, layer -> followed.stream().anyMatch(each -> each.layer() == layer)));
+            if (followed.stream().anyMatch(each -> each.writer().known() != Knowledge.REPOSITORY)) {
+                notices.accept(Text.format("cluster.assumed-code", data, code));
+            } else if (editedLabs.isEmpty()) {
+                notices.accept(Text.format("cluster.recorded-code", data, code));
+            } else {
+                notices.accept(Text.format("cluster.recorded-repositories", data, code));
+            }
         }
-        return optionFor(writer);
-    }
-
-    private void requireAdmitted(List<CodeRecord> records) {
-        Map<Layer, String> needed = new EnumMap<>(Layer.class);
-        for (Layer layer : choice.keySet()) {
-            writersOf(layer, records)
-                    .filter(writer -> !writer.admits(codeOf(layer)))
-                    .forEach(writer -> {
-                        if (writer.known() != Knowledge.REPOSITORY
-                                || versionIn(writer.repository(), layer).isPresent()) {
-                            needed.put(layer, optionFor(writer));
-                        } else if (choice.get(layer).equals(REFERENCE)
-                                || !options.choice().overrides().containsKey(layer)) {
-                            throw codeIsGone(layer, writer); // otherwise, the option of the layer names its new folder
-                        }
-                    });
+        if (!editedLabs.isEmpty()) {
+            notices.accept(Text.format("cluster.sources-have-changed", Text.list(editedLabs), data));
         }
-        if (!needed.isEmpty()) {
-            String right = needed.entrySet().stream()
-                    .map(each -> "--" + each.getKey().label() + " " + each.getValue())
-                    .collect(Collectors.joining(" "));
-            throw new CannotRunException(Text.format("cluster.written-by-other-code", data, describe(needed), right));
-        }
-    }
-
-    private CannotRunException codeIsGone(Layer layer, Writer writer) {
-        return new CannotRunException(
-                Text.format("cluster.code-is-gone", data, writer.repository(), layer.lab(), "--" + layer.label()));
-    }
-
-    private static String optionFor(Writer writer) {
-        return writer.repository().isEmpty() || writer.repository().equals(repositoryOf(MINE))
-                ? MINE
-                : writer.repository();
-    }
-
-    private static String repositoryOf(String implementation) {
-        return implementation.equals(REFERENCE)
-                ? REFERENCE
-                : FileAccess.unchecked(
-                                (implementation.equals(MINE) ? LabHome.path() : Path.of(implementation))::toRealPath)
-                        .toString();
-    }
-
-    /** The version of {@code layer} that {@code repository} has now; empty if it has no sources of it. */
-    static Optional<String> versionIn(String repository, Layer layer) {
-        return repository.equals(REFERENCE)
-                ? Optional.of(REFERENCE)
-                : Optional.of(SourceTree.ofStudent(Path.of(repository), layer))
-                        .filter(tree -> !tree.files().isEmpty())
-                        .map(SourceTree::hash);
     }
 
     /** The code that runs in {@code layer}. */
     public Code codeOf(Layer layer) {
-        return Code.newBuilder()
-                .setRepository(repositoryOf(choice.get(layer)))
-                .setVersion(implementations.versionOf(layer))
-                .build();
+        return running.get(layer);
     }
 
     public Implementations implementations() {
@@ -211,9 +187,13 @@ public final class ServerCode {
         } catch (DataDirectoryException e) {
             throw new CannotRunException(e.getMessage(), e);
         }
-        requireAdmitted(List.of(record)); // a server may start long after the code was chosen
-        Map<String, Code> running = choice.keySet().stream().collect(Collectors.toMap(Layer::label, this::codeOf));
-        return new CodeRecorder(directory, record, running).define(implementations, definition);
+        // a server may start long after the code was chosen
+        requireAdmitted(
+                storedLayers(List.of(record)).values(),
+                layer -> Optional.of(codeOf(layer).getRepository()));
+        Map<String, Code> byLabel = layers.stream().collect(Collectors.toMap(Layer::label, this::codeOf));
+        return new CodeRecorder(directory, record, byLabel)
+                .define(implementations, code -> new KeyCounter().define(code, definition));
     }
 
     /** Says whose code runs for each lab. */
@@ -221,20 +201,12 @@ public final class ServerCode {
         return describe(Maps.filterKeys(choice, layer -> layer != Layer.SHARD_CLIENT));
     }
 
-    private static Text describe(Map<Layer, String> implementations) {
+    static Text describe(Map<Layer, String> implementations) {
         return Text.list(implementations.entrySet().stream()
                 .map(each -> Text.of(
                         "cluster.code-of-lab",
-                        describe(each.getValue()),
+                        Repositories.describe(each.getValue()),
                         each.getKey().lab()))
                 .toList());
-    }
-
-    private static Text describe(String implementation) {
-        return switch (implementation) {
-            case REFERENCE -> Text.of("cluster.reference");
-            case MINE -> Text.of("cluster.your-code");
-            default -> Text.of("cluster.code-in-folder", implementation);
-        };
     }
 }

@@ -133,6 +133,25 @@ class BadRequestsTest {
         assertThat(execute(kind, Operation.GET, "")).isEqualTo("second");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"kv", "shard"})
+    void anAppendWithoutASessionIsRefused(String kind) throws Exception {
+        MethodDescriptor<?, ?> method =
+                kind.equals("shard") ? ShardKvServiceGrpc.getDoCommandMethod() : KvServiceGrpc.getDoCommandMethod();
+        KvRequest append = KvRequest.newBuilder()
+                .setCommand(KvCommands.command(Operation.APPEND, "list", "x"))
+                .build();
+        try (RawClient client = new RawClient(GROUPS.get(kind).leader())) {
+            assertThat(List.of(
+                            append.toBuilder().setSequence(1),
+                            append.toBuilder().setClientId(7)))
+                    .allMatch(request -> client.call(method, request).code() == Code.INVALID_ARGUMENT);
+            assertThat(client.call(method, append.toBuilder().setClientId(7).setSequence(1))
+                            .code())
+                    .isEqualTo(Code.OK);
+        }
+    }
+
     @Test
     void changesOfTheConfigurationWithoutAClientIdAreAllExecuted() {
         long version = configure(ConfigCommands.move(0, 1)).getVersion();

@@ -101,6 +101,24 @@ class LostGroupTest {
     }
 
     @Test
+    void byDefaultNoChangeGivesBucketsToAGroupWithoutAMajorityThatAnswers() {
+        start(3);
+        change(ConfigCommands.leave(List.of(2L))); // otherwise, each of the two buckets would stay where it is
+        Map<Long, List<Address>> typo = Map.of(3L, List.of(new Address("nobody:1")));
+        assertThat(obstacleByDefault(ConfigCommands.join(typo))).contains("group 3", "nobody:1", "--allow-unreachable");
+        assertThat(obstacleByDefault(ConfigCommands.joinWithoutRebalance(typo))).isEmpty();
+        assertThat(apply(ConfigCommands.joinWithoutRebalance(typo))).isTrue();
+        assertThat(obstacleByDefault(ConfigCommands.move(0, 3))).contains("group 3");
+        assertThat(obstacleByDefault(leave())).contains("group 3");
+
+        one.founders.get(0).stop();
+        assertThat(obstacleByDefault(move())).isEmpty();
+        one.founders.get(1).stop();
+        assertThat(obstacleByDefault(move())).contains("group 1 would get buckets");
+        assertThat(obstacleByDefault(ConfigCommands.leave(List.of(3L)))).isEmpty(); // it has no buckets to pass on
+    }
+
+    @Test
     void aStoppedGroupMayGetBucketsButARefusedOneMayNot() {
         start(1);
         one.founders.forEach(SimulatedServer::stop);
@@ -316,10 +334,20 @@ class LostGroupTest {
         return isAccepted;
     }
 
+    /** What stands in the way even with {@code --allow-unreachable}. */
     private String obstacleTo(ConfigCommand command) {
+        return obstacleTo(command, /* allowsUnreachable= */ true);
+    }
+
+    private String obstacleByDefault(ConfigCommand command) {
+        return obstacleTo(command, /* allowsUnreachable= */ false);
+    }
+
+    private String obstacleTo(ConfigCommand command, boolean allowsUnreachable) {
         try (UnaryCalls calls = cluster.newCalls()) {
             return new ReceiverCheck(config.addresses(), calls, gid -> areDirectoriesVisiblyGone)
-                    .findObstacle(cluster.query(ConfigCommands.LATEST), command, Duration.ofSeconds(1))
+                    .findObstacle(
+                            cluster.query(ConfigCommands.LATEST), command, Duration.ofSeconds(1), allowsUnreachable)
                     .map(Text::toString)
                     .orElse("");
         }

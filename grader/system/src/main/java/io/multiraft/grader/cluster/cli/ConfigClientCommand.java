@@ -29,6 +29,7 @@ public final class ConfigClientCommand {
                             descriptionKey = "GID")
                     List<String> groups,
             @Option(names = "--no-rebalance") boolean noRebalance,
+            @Option(names = "--allow-unreachable") boolean allowsUnreachable,
             @Mixin ConfigCommandRunner runner) {
         Join.Builder join = Join.newBuilder().setNoRebalance(noRebalance);
         for (int i = 0; i < groups.size(); ) {
@@ -42,7 +43,7 @@ public final class ConfigClientCommand {
             }
             join.addGroups(ConfigEncoding.encodeGroup(gid, servers));
         }
-        return runner.change(ConfigCommand.newBuilder().setJoin(join).build());
+        return runner.change(ConfigCommand.newBuilder().setJoin(join).build(), allowsUnreachable);
     }
 
     private static long gid(String text) {
@@ -56,16 +57,18 @@ public final class ConfigClientCommand {
     @Command(name = "leave", mixinStandardHelpOptions = true, sortOptions = false)
     int leave(
             @Parameters(arity = "1..*", paramLabel = "GID", descriptionKey = "GID") List<Long> gids,
+            @Option(names = "--allow-unreachable") boolean allowsUnreachable,
             @Mixin ConfigCommandRunner runner) {
-        return runner.change(ConfigCommands.leave(gids));
+        return runner.change(ConfigCommands.leave(gids), allowsUnreachable);
     }
 
     @Command(name = "move", mixinStandardHelpOptions = true, sortOptions = false)
     int move(
             @Parameters(index = "0", paramLabel = "BUCKET", descriptionKey = "BUCKET") int bucket,
             @Parameters(index = "1", paramLabel = "GID", descriptionKey = "GID") long gid,
+            @Option(names = "--allow-unreachable") boolean allowsUnreachable,
             @Mixin ConfigCommandRunner runner) {
-        return runner.change(ConfigCommands.move(bucket, gid));
+        return runner.change(ConfigCommands.move(bucket, gid), allowsUnreachable);
     }
 
     @Command(name = "forget", mixinStandardHelpOptions = true, sortOptions = false)

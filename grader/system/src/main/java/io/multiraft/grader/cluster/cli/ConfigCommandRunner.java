@@ -5,25 +5,19 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
-import io.multiraft.config.rpc.Join;
-import io.multiraft.grader.cluster.BlockedBuckets;
 import io.multiraft.grader.cluster.BlockingConfigClient;
-import io.multiraft.grader.cluster.ChangeCheck;
+import io.multiraft.grader.cluster.ChangeReview;
 import io.multiraft.grader.cluster.ChosenCluster;
 import io.multiraft.grader.cluster.ClusterFile;
-import io.multiraft.grader.cluster.CurrentMembers;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.GroupChangeException;
 import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.cluster.LocalMembers;
 import io.multiraft.grader.cluster.LostGroup;
-import io.multiraft.grader.cluster.ReceiverCheck;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -44,8 +38,8 @@ final class ConfigCommandRunner extends CommandOutput {
     /** Environment variable with the addresses of the config servers. */
     static final String CONFIG_SERVERS_VARIABLE = "LAB_CONFIG_SERVERS";
 
-    /** How long a change waits for a group that may be starting. A group of one server needs four seconds for that. */
-    private static final Duration START_TIME = Duration.ofSeconds(10);
+    /** How long a change waits for a group that may be starting. Its servers may have to compile their code first. */
+    private static final Duration START_TIME = Duration.ofSeconds(30);
 
     @Option(names = "--servers", paramLabel = "HOST:PORT,…", descriptionKey = "servers-of-config")
     private String servers;
@@ -63,38 +57,26 @@ final class ConfigCommandRunner extends CommandOutput {
      * Executes a command that changes the configuration, prints the new version, and warns of groups that do not answer.
      * Returns the exit code.
      */
-    int change(ConfigCommand command) {
+    int change(ConfigCommand command, boolean allowsUnreachable) {
         return withClient(() -> {
             Config latest = query(ConfigCommands.LATEST);
-            Optional<Text> obstacle = findWrongAddress(command.getJoin())
-                    .or(() -> new ReceiverCheck(configServers(), calls(), new LocalMembers(localFolder()))
-                            .findObstacle(
-                                    latest,
-                                    command,
-                                    Comparators.min(
-                                            START_TIME, calls().timeLeft().dividedBy(2))));
-            if (obstacle.isPresent()) {
-                return printError(Text.format("cluster.change-refused-early", obstacle.get()));
+            ChangeReview review = new ChangeReview(configServers(), calls(), new LocalMembers(localFolder()));
+            Duration patience = Comparators.min(START_TIME, calls().timeLeft().dividedBy(2));
+            Optional<Text> refusal = WaitingNotice.execute(
+                    () -> review.findRefusal(latest, command, patience, allowsUnreachable),
+                    (int) patience.toSeconds(),
+                    () -> Optional.of(Text.format("cluster.missing-receivers")),
+                    this::printNotice);
+            if (refusal.isPresent()) {
+                return printError(refusal.get().shown());
             }
             ConfigResult result = await(command);
             int exitCode = print(result, command, config -> "");
             if (result instanceof ConfigResult.Changed changed) {
-                warnOfGroups(changed.version());
+                review.warnings(this::query, changed.version()).forEach(this::warn);
             }
             return exitCode;
         });
-    }
-
-    private Optional<Text> findWrongAddress(Join join) {
-        return join.getGroupsList().stream()
-                .flatMap(group -> ChangeCheck.findWrongAddress(
-                        group.getGid(),
-                        ConfigEncoding.decodeAddresses(group),
-                        CurrentMembers.knownTo(configServers(), calls()),
-                        calls())
-                        .stream())
-                .findFirst()
-                .map(Text::verbatim);
     }
 
     /** Lets empty servers take the place of the lost group {@code gid}. Returns the exit code. */
@@ -145,19 +127,6 @@ final class ConfigCommandRunner extends CommandOutput {
                 timeout,
                 () -> cluster.get().listed().findMissing(List.of()),
                 this::printNotice);
-    }
-
-    private void warnOfGroups(long version) {
-        try {
-            CurrentMembers members = CurrentMembers.knownTo(configServers(), calls());
-            ChangeCheck.warnings(members.in(query(version - 1)), members.in(query(version)), calls())
-                    .forEach(this::warn);
-            new BlockedBuckets(configServers(), calls())
-                    .warnings(this::query, version)
-                    .forEach(this::warn);
-        } catch (IncompleteException e) {
-            warn(e.getMessage()); // the change itself has succeeded
-        }
     }
 
     private void warn(Object warning) {

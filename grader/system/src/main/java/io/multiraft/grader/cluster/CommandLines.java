@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.clusterpage;
+package io.multiraft.grader.cluster;
 
 import io.multiraft.node.Address;
 import java.nio.file.Path;
@@ -11,17 +11,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the commands of {@code ./lab} that do the same as the actions of the page. They are only shown, never run.
+ * Writes commands of {@code ./lab} for the user to paste. They are only shown, never run.
  *
  * @param data the folder of the cluster; empty if it is the default one
  */
-record CommandLines(Optional<Path> data) {
+public record CommandLines(Optional<Path> data) {
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\p{L}\\p{N}_.,:/+=-]+");
 
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]");
 
     /** Like {@link #of}, for a command that finds the cluster through its folder. */
-    String forCluster(String command, String subcommand, Object... arguments) {
+    public String forCluster(String command, String subcommand, Object... arguments) {
         List<String> words = new ArrayList<>(List.of(command, subcommand));
         List<String> values = Stream.of(arguments).map(String::valueOf).toList();
         List<String> options =
@@ -38,7 +38,7 @@ record CommandLines(Optional<Path> data) {
     }
 
     /** A command with these words, quoted for a POSIX shell; null if a word has a character that cannot be shown. */
-    static String of(List<String> words) {
+    public static String of(List<String> words) {
         if (words.stream().anyMatch(word -> INVISIBLE.matcher(word).find())) {
             return null;
         }
@@ -46,11 +46,11 @@ record CommandLines(Optional<Path> data) {
     }
 
     /** Addresses as the value of an option. */
-    static String addresses(List<Address> servers) {
+    public static String addresses(List<Address> servers) {
         return servers.stream().map(Address::text).collect(Collectors.joining(","));
     }
 
-    private static String quoted(String word) {
+    static String quoted(String word) {
         return PLAIN_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

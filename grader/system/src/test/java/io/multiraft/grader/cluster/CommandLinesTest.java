@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.clusterpage;
+package io.multiraft.grader.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -10,49 +10,54 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What the leaders of groups say about their buckets. Each group is asked once, when its answer is first needed. */
-final class HolderReports {
+/**
+ * Asks groups over the network how far their handovers have come. Each group is asked only once, so that all decisions of
+ * one command rest on the same answer.
+ */
+final class GroupReports {
     private final GroupSurvey config;
     private final UnaryCalls calls;
     private final Map<Long, Optional<Report>> reports = new HashMap<>();
 
-    private record Report(long configVersion, Map<Integer, BucketState> buckets) {
-        BucketState stateOf(Holder holder) {
+    /** What the leader of a group has said about its buckets, after it had adopted {@code configVersion}. */
+    record Report(long configVersion, Map<Integer, BucketState> buckets) {
+        /** Whether the bucket that {@code holder} stands for has arrived completely at this group. */
+        boolean hasReceived(Holder holder) {
+            return holder.hasReceived(configVersion, stateOf(holder));
+        }
+
+        /** Whether this group can still hand that bucket to its next owner. */
+        boolean canSend(Holder holder) {
+            return holder.canSend(configVersion, stateOf(holder));
+        }
+
+        private BucketState stateOf(Holder holder) {
             return buckets.getOrDefault(holder.bucket(), BucketState.getDefaultInstance());
         }
     }
 
-    HolderReports(GroupSurvey config, UnaryCalls calls) {
+    GroupReports(GroupSurvey config, UnaryCalls calls) {
         this.config = config;
         this.calls = calls;
     }
 
-    boolean hasReceived(Holder holder) {
-        return reportOf(holder)
-                .filter(report -> holder.hasReceived(report.configVersion(), report.stateOf(holder)))
-                .isPresent();
+    /**
+     * The report of the group in {@code holder}, which has owned a bucket for some versions. The first call for a group
+     * blocks for up to several seconds.
+     *
+     * @return empty if the group has no leader with a majority, or if that leader does not reply
+     */
+    Optional<Report> fetch(Holder holder) {
+        return reports.computeIfAbsent(holder.gid(), any -> ask(holder));
     }
 
-    boolean canSend(Holder holder) {
-        return reportOf(holder)
-                .filter(report -> holder.canSend(report.configVersion(), report.stateOf(holder)))
-                .isPresent();
-    }
-
-    boolean isSilent(Holder holder) {
-        return reportOf(holder).isEmpty();
-    }
-
+    /** A client of the group's present members. */
     GroupClient clientOf(Holder holder) {
         return new GroupClient(
                 config.shardGroup(holder.gid())
                         .map(known -> Members.of(known.getMembers()).all())
                         .orElse(holder.servers()),
                 calls);
-    }
-
-    private Optional<Report> reportOf(Holder holder) {
-        return reports.computeIfAbsent(holder.gid(), any -> ask(holder));
     }
 
     private Optional<Report> ask(Holder holder) {
