@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("release")
 class ConfigServersTest {
+    private static final String WITHOUT_SERVERS = " --allow-unreachable";
     private static final Pattern LEADS = Pattern.compile("config-\\d leads in term (\\d+)");
 
     /** Addresses at which nobody listens. */
@@ -59,7 +60,7 @@ class ConfigServersTest {
         assertThat(config("join 1 " + String.join(",", FREE.subList(0, 3)) + " --no-rebalance"))
                 .isEqualTo("version 1\n");
         for (int bucket = 0; bucket < 5; bucket++) {
-            config("move " + bucket + " 1");
+            config("move " + bucket + " 1" + WITHOUT_SERVERS);
         }
         assertThat(config("query --json")).isEqualTo(BOOK_EXAMPLE.get(6) + "\n");
 
@@ -72,7 +73,7 @@ class ConfigServersTest {
         running.values().forEach(LabProcess::kill);
         start(1, 2, 3);
         assertAllVersionsExist();
-        assertThat(config("join 2 " + FREE.get(3))).isEqualTo("version 7\n");
+        assertThat(config("join 2 " + FREE.get(3) + WITHOUT_SERVERS)).isEqualTo("version 7\n");
     }
 
     private void assertAllVersionsExist() {
@@ -84,7 +85,7 @@ class ConfigServersTest {
     @Test
     void printsATableAndOneLineForEachError() throws Exception {
         start(1, 2, 3);
-        config("join 1 %s,%s %s 2 %s".formatted(FREE.get(0), FREE.get(1), FREE.get(2), FREE.get(3)));
+        config("join 1 %s,%s %s 2 %s".formatted(FREE.get(0), FREE.get(1), FREE.get(2), FREE.get(3)) + WITHOUT_SERVERS);
         config("join 7 " + FREE.get(4) + " --no-rebalance");
         assertThat(config("query"))
                 .isEqualTo("""
@@ -108,7 +109,7 @@ class ConfigServersTest {
     @Test
     void aServerWithADifferentNumberOfBucketsStopsWithAnExplanation() throws Exception {
         start(1, 2);
-        config("join 1 " + FREE.get(0));
+        config("join 1 " + FREE.get(0) + WITHOUT_SERVERS);
         // first with an empty data directory, then with the state of the cluster
         for (int attempt = 0; attempt < 2; attempt++) {
             LabProcess third = startProcess(3, " --buckets 20");
@@ -119,7 +120,7 @@ class ConfigServersTest {
         }
         start(3);
         running.get(1).kill();
-        config("move 0 1");
+        config("move 0 1" + WITHOUT_SERVERS);
     }
 
     // ---- helpers ----------------------------------------------------------------------------------------------------

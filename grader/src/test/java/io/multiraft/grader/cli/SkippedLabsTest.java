@@ -80,7 +80,7 @@ class SkippedLabsTest {
     @Tag("release")
     void aCommandThatMeetsASkippedLabNamesTheWayAroundIt() throws Exception {
         try (LabProcess cluster = start("cluster up --impl mine --data .lab/stops --no-page --port 0")) {
-            assertThat(cluster.awaitLine("has stopped")).contains("leave out --impl", "--raft reference");
+            assertThat(cluster.awaitLine("has stopped")).contains("leave out --impl", "a new folder");
             cluster.kill();
         }
     }

@@ -90,9 +90,12 @@ final class KeyCounter {
                     services.handleAsync(rpc, (request, reply) -> {
                         List<Scan> scans = new ArrayList<>();
                         postponed = Optional.of(scans);
-                        StatusReply status = (StatusReply) handler.apply(request);
-                        postponed = Optional.empty();
-                        new Count(status.toBuilder(), scans, (Reply<StatusReply>) reply).start();
+                        try {
+                            StatusReply status = (StatusReply) handler.apply(request);
+                            new Count(status.toBuilder(), scans, (Reply<StatusReply>) reply).start();
+                        } finally {
+                            postponed = Optional.empty();
+                        }
                     });
                 } else {
                     services.handle(rpc, handler);

@@ -129,6 +129,9 @@ public record ReceiverCheck(List<Address> configServers, UnaryCalls calls, LongP
     }
 
     private static List<Receiver> receivers(Config latest, ConfigCommand change, boolean allowsUnreachable) {
+        if (isInvalid(latest, change)) {
+            return List.of(); // the config servers refuse it at once, with the better reason
+        }
         Map<Long, List<Address>> groups = new TreeMap<>(latest.groups());
         change.getLeave().getGidsList().forEach(groups::remove);
         change.getJoin()
@@ -142,6 +145,16 @@ public record ReceiverCheck(List<Address> configServers, UnaryCalls calls, LongP
             }
         });
         return receivers;
+    }
+
+    private static boolean isInvalid(Config latest, ConfigCommand change) {
+        Set<Long> present = latest.groups().keySet();
+        int bucket = change.getMove().getBucket();
+        return bucket < 0
+                || bucket >= latest.buckets().size()
+                || !present.containsAll(change.getLeave().getGidsList())
+                || change.getJoin().getGroupsList().stream()
+                        .anyMatch(group -> group.getGid() == Config.UNASSIGNED || present.contains(group.getGid()));
     }
 
     /**
