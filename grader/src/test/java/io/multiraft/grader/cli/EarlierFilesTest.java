@@ -35,7 +35,7 @@ class EarlierFilesTest {
     Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"ebe42e8", "45dd279d"})
+    @ValueSource(strings = {"ebe42e8", "e960de5e"})
     @Tag("ci")
     void theSavedFailuresOfTheFirstAndTheLatestReleaseAreReplayed(String release) throws IOException {
         savedFailuresAreReplayed(release);
@@ -121,7 +121,8 @@ class EarlierFilesTest {
                 "21ccc952",
                 "a3c0665c",
                 "80ccaa6e",
-                "45dd279d"
+                "45dd279d",
+                "e960de5e"
             })
     void progressIsKept(String release) throws IOException {
         ProgressFile progress = new ProgressFile(Releases.unpack(release, "saved", folder));
