@@ -5,8 +5,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.multiraft.host.transport.Caller;
-import io.multiraft.kv.rpc.KvCommand;
-import io.multiraft.kv.rpc.Operation;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -53,13 +51,6 @@ public final class RequestRules {
     public static void requireCommand(boolean hasCommand, long sequence) throws StatusException {
         require(hasCommand, "command is missing");
         require(sequence >= 0, "sequence must not be negative");
-    }
-
-    /** For rules: without a session, a retry of an Append would append twice. */
-    public static void requireSessionForAppend(KvCommand command, long clientId, long sequence) throws StatusException {
-        require(
-                command.getOperation() != Operation.APPEND || (clientId != 0 && sequence != 0),
-                "an Append needs a client_id and a sequence other than 0, so that a retry does not append twice");
     }
 
     @SuppressWarnings("unchecked") // guaranteed by with

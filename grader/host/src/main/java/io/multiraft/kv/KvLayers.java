@@ -9,8 +9,10 @@ import io.multiraft.host.server.RaftAccess;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.host.transport.Caller;
+import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.kv.rpc.KvServiceGrpc;
+import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
@@ -47,10 +49,17 @@ public record KvLayers(RaftFactory raft, ServiceFactory service, KvStoreFactory 
                 .withRules(RequestRules.NONE.with(KvServiceGrpc.getDoCommandMethod(), KvLayers::admitCommand));
     }
 
+    /** A rule of each server with a store: without a session, a retry of an Append would append twice. */
+    public static void requireSessionForAppend(KvCommand command, long clientId, long sequence) throws StatusException {
+        RequestRules.require(
+                command.getOperation() != Operation.APPEND || (clientId != 0 && sequence != 0),
+                "an Append needs a client_id and a sequence other than 0, so that a retry does not append twice");
+    }
+
     /** Clients without an id get no session. In a shared one, the command of one would pass for a retry of another. */
     private static KvRequest admitCommand(KvRequest request, Caller caller) throws StatusException {
         RequestRules.requireCommand(request.hasCommand(), request.getSequence());
-        RequestRules.requireSessionForAppend(request.getCommand(), request.getClientId(), request.getSequence());
+        requireSessionForAppend(request.getCommand(), request.getClientId(), request.getSequence());
         return request.getClientId() == 0 ? request.toBuilder().clearSequence().build() : request;
     }
 }

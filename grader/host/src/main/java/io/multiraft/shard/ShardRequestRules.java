@@ -6,6 +6,7 @@ import io.grpc.StatusException;
 import io.multiraft.config.Config;
 import io.multiraft.host.RequestRules;
 import io.multiraft.host.transport.Caller;
+import io.multiraft.kv.KvLayers;
 import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.PushRequest;
@@ -31,7 +32,7 @@ final class ShardRequestRules {
     /** Clients without an id get no session. In a shared one, the command of one would pass for a retry of another. */
     private static ShardRequest admitCommand(ShardRequest request, Caller caller) throws StatusException {
         RequestRules.requireCommand(request.hasCommand(), request.getSequence());
-        RequestRules.requireSessionForAppend(request.getCommand(), request.getClientId(), request.getSequence());
+        KvLayers.requireSessionForAppend(request.getCommand(), request.getClientId(), request.getSequence());
         return request.getClientId() == 0 ? request.toBuilder().clearSequence().build() : request;
     }
 

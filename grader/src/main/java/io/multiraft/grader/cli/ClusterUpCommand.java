@@ -179,7 +179,7 @@ final class ClusterUpCommand extends Subcommand {
 
     /** This command without the options that only describe a new cluster. The page may add groups. */
     private String restartCommand() {
-        StringJoiner command = new StringJoiner(" ").add("./lab cluster up");
+        StringJoiner command = new StringJoiner(" ").add("./lab").add("cluster").add("up");
         for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
             if (option.arity().max() == 0) {
                 command.add(option.longestName());

@@ -46,7 +46,7 @@ class ComparisonTest {
 
     @Test
     void aWarmUpEndsAtItsLimitIfTheRateRisesFallsOrIsZero() {
-        assertThat(warmUp(62, second -> 100 * second)).isEqualTo(new WarmUp(62, null, null));
+        assertThat(warmUp(62, second -> 100L * second)).isEqualTo(new WarmUp(62, null, null));
         assertThat(warmUp(62, second -> 10_000 - 100 * second)).isEqualTo(new WarmUp(62, null, null));
         assertThat(warmUp(62, second -> 0)).isEqualTo(new WarmUp(62, null, null));
         assertThat(warmUp(0, second -> 1)).isEqualTo(new WarmUp(0, null, null));
@@ -54,7 +54,7 @@ class ComparisonTest {
 
     @Test
     void anErrorInTheWarmUpFailsTheComparison() {
-        WarmUp failed = WarmUp.run(Duration.ofSeconds(180), time -> report(0, 1, "timeout", List.of(0L)));
+        WarmUp failed = WarmUp.run(Duration.ofMinutes(3), time -> report(0, 1, "timeout", List.of(0L)));
         Comparison.Round round = new Comparison.Round(report(1, 1, null), report(1, 1, null));
 
         assertThat(new Comparison("etcd", failed, new WarmUp(40, 0, null), List.of(round)).firstError())

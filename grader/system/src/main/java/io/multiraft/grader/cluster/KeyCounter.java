@@ -209,7 +209,7 @@ final class KeyCounter {
                 while (records < recordLimit && bytes < byteLimit && cursor.hasNext()) {
                     StoredRecord record = cursor.next();
                     // the range begins with the prefix that the bucket adds to the keys of clients
-                    long size = record.key().size()
+                    long size = (long) record.key().size()
                             - scan.from().size()
                             + record.value().size();
                     bucket.setRecords(bucket.getRecords() + 1).setBytes(bucket.getBytes() + size);
