@@ -255,6 +255,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>lib</id>
             <phase>prepare-package</phase>
             <goals>

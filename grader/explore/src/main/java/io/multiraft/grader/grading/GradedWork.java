@@ -59,9 +59,12 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
     /** All that decides the points, besides the grader and the reference. */
     public String version() {
         List<List<Object>> withoutTitles = tests.stream()
-                .map(test -> List.<Object>of(test.step(), test.name(), test.points(), test.runs(), test.requiredCoverage()))
+                .map(test ->
+                        List.<Object>of(test.step(), test.name(), test.points(), test.runs(), test.requiredCoverage()))
                 .toList();
-        return withoutTitles + puzzles.version() + tests.stream().map(this::isBonus).toList();
+        return withoutTitles
+                + puzzles.version()
+                + tests.stream().map(this::isBonus).toList();
     }
 
     /** The number of random runs for a submission. Each test gets about as many as when its whole lab is handed in. */
