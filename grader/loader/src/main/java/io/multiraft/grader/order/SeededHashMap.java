@@ -28,6 +28,7 @@ public class SeededHashMap<K, V> extends HashMap<K, V> {
         insertAll(content);
     }
 
+    @SuppressWarnings("NonApiType") // the type of the method that it replaces
     public static <K, V> HashMap<K, V> newHashMap(int size) {
         return new SeededHashMap<>(capacityFor(size));
     }

@@ -31,6 +31,7 @@ public class SeededHashSet<E> extends HashSet<E> {
         addAll(content);
     }
 
+    @SuppressWarnings("NonApiType") // the type of the method that it replaces
     public static <E> HashSet<E> newHashSet(int size) {
         return new SeededHashSet<>(SeededHashMap.capacityFor(size));
     }

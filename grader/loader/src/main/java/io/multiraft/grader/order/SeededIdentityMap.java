@@ -19,7 +19,7 @@ public final class SeededIdentityMap<K, V> extends IdentityHashMap<K, V> {
     }
 
     public SeededIdentityMap(Map<? extends K, ? extends V> content) {
-        putAll(content);
+        content.forEach(this::put);
     }
 
     @Override

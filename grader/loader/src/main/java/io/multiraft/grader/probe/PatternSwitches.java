@@ -26,7 +26,7 @@ final class PatternSwitches {
         List<LineNumberNode> lines = new ArrayList<>(Stream.of(method.instructions.toArray())
                 .filter(LineNumberNode.class::isInstance)
                 .map(LineNumberNode.class::cast)
-                .filter(line -> method.tryCatchBlocks.stream().noneMatch(block -> block.handler == line.start))
+                .filter(line -> method.tryCatchBlocks.stream().noneMatch(block -> block.handler.equals(line.start)))
                 .toList());
         List<Integer> lastCases = lines.stream()
                 .filter(PatternSwitches::beginsSharedDispatch)
