@@ -92,7 +92,7 @@ public final class RetryingConfigClient implements ConfigClient {
 
     @Override
     public void start(NodeContext nodeContext, Services services) {
-        context = new LayerContext(nodeContext, "config client");
+        context = new LayerContext(nodeContext, "config");
         clientId = context.random().nextLong();
     }
 

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
+import org.tomlj.TomlParseResult;
 import org.tomlj.TomlTable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -125,7 +126,8 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
 
     /** The line of this value or, if it is missing, of the table that lacks it. Only a mistake loads this slower parser. */
     private int line() {
-        Object container = Toml.parse(text);
+        TomlParseResult parsed = Toml.parse(text);
+        Object container = parsed;
         int line = 1;
         for (String key : path) {
             if (container instanceof TomlTable table && table.contains(List.of(key))) {
@@ -137,7 +139,10 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
                 line = list.inputPositionOf(Integer.parseInt(key)).line();
                 container = list.get(Integer.parseInt(key));
             } else {
-                break;
+                // this parser skips a value that it finds invalid, such as a number that is too large
+                return isMissing() || !parsed.hasErrors()
+                        ? line
+                        : parsed.errors().getFirst().position().line();
             }
         }
         return line;

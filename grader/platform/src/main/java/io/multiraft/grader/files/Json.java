@@ -68,7 +68,7 @@ public final class Json {
     private static <T> T reading(Supplier<T> content) {
         try {
             return Optional.ofNullable(content.get())
-                    .orElseThrow(() -> new UncheckedIOException(new IOException("the content is null")));
+                    .orElseThrow(() -> new UncheckedIOException(new IOException("null")));
         } catch (JacksonException e) {
             throw new UncheckedIOException(new IOException(e.getMessage(), e));
         }

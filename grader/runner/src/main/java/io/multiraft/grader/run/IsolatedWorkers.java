@@ -111,16 +111,12 @@ final class IsolatedWorkers implements Workers {
     /** Repeats runs whose input does not fit into the memory together. Returns the first failure. */
     private Optional<RunOutcome> verifyOneByOne(RunRequest.Runs runs) {
         if (runs.seeds().size() == 1) {
-            return Optional.of(readsTooMuch());
+            return Optional.of(ReadLimit.exceeded(RunTotals.NONE));
         }
         return runs.seeds().stream()
                 .map(seed -> execute(new RunRequest.Runs(runs.test(), runs.classes(), List.of(seed))))
                 .filter(outcome -> !outcome.hasPassed())
                 .findFirst();
-    }
-
-    private static RunOutcome readsTooMuch() {
-        return new RunOutcome.FailedOutsideRun(Property.SIZE_BUDGET, ReadLimit.facts());
     }
 
     private static RunOutcome judge(ReplayedSubmission submission, RunRequest request) {
@@ -240,7 +236,7 @@ final class IsolatedWorkers implements Workers {
             if (failure != null) {
                 return new RunOutcome.FailedOutsideRun(Property.CRASH, failure);
             } else if (submission.isOverInputLimit() && submission.problem().isPresent()) {
-                return readsTooMuch();
+                return ReadLimit.exceeded(RunTotals.NONE);
             } else if (submission.problem().isPresent()) {
                 return new RunOutcome.FailedOutsideRun(
                         Property.DETERMINISM,

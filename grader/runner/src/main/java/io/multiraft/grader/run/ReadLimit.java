@@ -16,12 +16,11 @@ final class ReadLimit {
 
     /** Returns {@code passed}, or a failure if one of its runs has exceeded the limit. */
     static RunOutcome check(RunOutcome.Passed passed, RunMetrics metrics) {
-        return metrics.mostReadBytes() > MAX_MEGABYTES * 1_000_000
-                ? new RunOutcome.FailedOutsideRun(passed.totals(), Property.SIZE_BUDGET, facts())
-                : passed;
+        return metrics.mostReadBytes() > MAX_MEGABYTES * 1_000_000 ? exceeded(passed.totals()) : passed;
     }
 
-    static Text facts() {
-        return Text.of("run.reads-too-much", MAX_MEGABYTES);
+    static RunOutcome exceeded(RunTotals totals) {
+        return new RunOutcome.FailedOutsideRun(
+                totals, Property.SIZE_BUDGET, Text.of("run.reads-too-much", MAX_MEGABYTES));
     }
 }

@@ -69,7 +69,7 @@ final class FixedConfigClient implements ConfigClient {
 
     @Override
     public void start(NodeContext nodeContext, Services services) {
-        context = new LayerContext(nodeContext, "config client");
+        context = new LayerContext(nodeContext, "config");
     }
 
     @Override

@@ -303,7 +303,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
         @Override
         public void start(NodeContext nodeContext, Services services) {
-            context = new LayerContext(nodeContext, "config client");
+            context = new LayerContext(nodeContext, "config");
         }
 
         @Override
