@@ -19,6 +19,12 @@ public class LayerContext extends ForwardingNodeContext {
         this.suffix = SEPARATOR + layer;
     }
 
+    /** The name that a layer has given to a timer, for a context below this one, which receives {@code marked}. */
+    public static String chosenName(String marked) {
+        int end = marked.indexOf(SEPARATOR);
+        return end < 0 ? marked : marked.substring(0, end);
+    }
+
     @Override
     public final void setTimer(String name, Duration delay, Runnable task) {
         super.setTimer(name.concat(suffix), delay, task);

@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Reply;
@@ -233,7 +234,7 @@ public final class NodeRuntime implements NodePort {
         public void setTimer(String name, Duration delay, Runnable task) {
             if (delay.isNegative()) {
                 throw new IllegalArgumentException(
-                        "the delay of timer " + TimerTable.chosenName(name) + " is negative: " + delay);
+                        "the delay of timer " + LayerContext.chosenName(name) + " is negative: " + delay);
             }
             addEffect(new NodeEffect.SetTimer(timers.set(name, task), delay.toNanos() / 1_000));
         }

@@ -49,14 +49,8 @@ final class TimerTable {
         }
     }
 
-    /** The name that the layer has chosen. */
-    static String chosenName(String key) {
-        int end = key.indexOf(LayerContext.SEPARATOR);
-        return end < 0 ? key : key.substring(0, end);
-    }
-
     private String freeName(String key) {
-        String name = chosenName(key);
+        String name = LayerContext.chosenName(key);
         if (name.length() > MAX_NAME_LENGTH) {
             throw new IllegalArgumentException(
                     "the name of a timer must have at most " + MAX_NAME_LENGTH + " characters");
@@ -72,6 +66,6 @@ final class TimerTable {
 
     private static String layerOf(String key) {
         int end = key.indexOf(LayerContext.SEPARATOR);
-        return end < 0 ? "node" : chosenName(key.substring(end + 1));
+        return end < 0 ? "node" : LayerContext.chosenName(key.substring(end + 1));
     }
 }

@@ -149,7 +149,6 @@ public record HuntFolder(Path path) {
         if (bug.baseline() != null) {
             writeBaseline(bug.baseline());
         }
-        updateProject();
         FileAccess.write(
                 path.resolve(LabHome.HUNT_FILE), bug.step() + "\n"); // last, because it marks a complete folder
         long now = System.currentTimeMillis();

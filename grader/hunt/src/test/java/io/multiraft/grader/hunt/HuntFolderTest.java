@@ -24,6 +24,7 @@ class HuntFolderTest {
                 .write(
                         new TreeMap<>(),
                         new PlantedBug("2A", "", file, 1, "", "", List.of(), null, null, List.of(), null, null));
+        new HuntFolder(folder).updateProject();
 
         assertThat(FileAccess.readAll(folder).keySet())
                 .contains(

@@ -165,6 +165,7 @@ public final class HuntCommand extends Subcommand {
             }
             Json.writeDurably(keyOf(hunt), bug.get());
             hunt.write(code, bug.get());
+            hunt.updateProject();
         }
         printInstructions(hunt);
         printLine(Text.format("hunt.repeat", step.name(), Long.toString(number)));

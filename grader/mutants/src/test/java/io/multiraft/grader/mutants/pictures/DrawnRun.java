@@ -22,6 +22,7 @@ import io.multiraft.grader.sim.Simulation;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.node.Address;
 import io.multiraft.node.ForwardingNodeContext;
+import io.multiraft.node.LayerContext;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.txn.rpc.TxnRequest;
@@ -200,7 +201,7 @@ final class DrawnRun implements Observer {
 
         @Override
         public void setTimer(String name, Duration delay, Runnable task) {
-            if (name.endsWith(ELECTION_TIMER)) {
+            if (LayerContext.chosenName(name).endsWith(ELECTION_TIMER)) {
                 electionTimers.put(self().text(), task);
             } else {
                 super.setTimer(name, delay, task);
@@ -209,7 +210,7 @@ final class DrawnRun implements Observer {
 
         @Override
         public void cancelTimer(String name) {
-            if (name.endsWith(ELECTION_TIMER)) {
+            if (LayerContext.chosenName(name).endsWith(ELECTION_TIMER)) {
                 electionTimers.remove(self().text());
             }
             super.cancelTimer(name);
