@@ -55,7 +55,7 @@ function handle({ id, method, params, result }) {
 let unread = Buffer.alloc(0);
 server.stdout.on("data", (chunk) => {
   unread = Buffer.concat([unread, chunk]);
-  for (let end; (end = unread.indexOf("\r\n\r\n")) >= 0; ) {
+  for (let end; (end = unread.indexOf("\r\n\r\n")) >= 0;) {
     const start = end + 4;
     const length = Number(/Content-Length: (\d+)/.exec(unread.toString("latin1", 0, end))?.[1]);
     if (unread.length < start + length) {

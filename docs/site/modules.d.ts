@@ -3,6 +3,7 @@
 
 declare module "vitepress" {
   export function build(root: string): Promise<void>;
+  export function onContentUpdated(action: () => void): void;
   export function useData(): { isDark: { value: boolean } };
   export function withBase(path: string): string;
 }
