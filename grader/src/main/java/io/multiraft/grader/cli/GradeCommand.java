@@ -14,14 +14,12 @@ import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.JUnitXml;
-import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.GradingProgress;
 import io.multiraft.grader.run.GradingRequest;
-import io.multiraft.grader.run.ProgressLine;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.Selection;
 import io.multiraft.grader.run.TestCase;
@@ -62,6 +60,9 @@ final class GradeCommand extends Subcommand {
     @Option(names = "--junit-xml", paramLabel = "FILE")
     private Path junitXml;
 
+    @Option(names = "--details")
+    private boolean details;
+
     @Option(names = "--coverage")
     private boolean coverage;
 
@@ -83,9 +84,11 @@ final class GradeCommand extends Subcommand {
         Duration timeLimit = isolation.timeLimit();
         GradingRequest request = requestFor(work);
         ProgressFile savedProgress = new ProgressFile(LabHome.path());
-        ProgressLine progress = new ProgressLine(err());
-        Supplier<Grading.Result> grade = () -> grade(work, request, progress);
         Optional<Sandbox> sandbox = request.isolation();
+        boolean recordsFailure = sandbox.isEmpty(); // ./lab replay would run the failure without isolation
+        TextReport text = textReport(work, recordsFailure);
+        GrowingReport progress = new GrowingReport(err(), work, text, Optional.of(savedProgress).filter(any -> recordsFailure));
+        Supplier<Grading.Result> grade = () -> grade(work, request, progress);
         Optional<Grading.Result> result =
                 sandbox.isPresent() ? sandbox.get().callWithin(timeLimit, grade) : Optional.of(grade.get());
         progress.clear();
@@ -93,9 +96,22 @@ final class GradeCommand extends Subcommand {
             err().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
             return ExitCode.INTERNAL_ERROR;
         }
-        boolean recordsFailure = sandbox.isEmpty(); // ./lab replay would run the failure without isolation
-        saveProgress(savedProgress, result.get(), work, recordsFailure);
-        return publish(work, result.get().report(), recordsFailure, (System.nanoTime() - startNanos) / 1e9);
+        saveProgress(savedProgress, result.get(), work, recordsFailure && !progress.hasFoundFailure());
+        return publish(work, result.get().report(), text, (System.nanoTime() - startNanos) / 1e9);
+    }
+
+    private TextReport textReport(GradedWork work, boolean recordsFailure) {
+        if (!work.leftOut().isEmpty()) {
+            printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
+        }
+        List<LabTask> tasks = namedTasks(work);
+        boolean hasOtherTargets = !work.puzzles().selected().isEmpty()
+                || work.tests().stream()
+                        .anyMatch(test -> tasks.stream().noneMatch(task -> task.tests().contains(test.name())));
+        TextReport.Extent extent = details ? TextReport.Extent.DETAILS : TextReport.Extent.SUMMARY;
+        return new TextReport(out(), LabHome.path(), coverage ? TextReport.Extent.COVERAGE : extent)
+                .withChecks(tasks, hasOtherTargets)
+                .ofRecordedFailure(recordsFailure);
     }
 
     private GradingRequest requestFor(GradedWork work) {
@@ -107,8 +123,17 @@ final class GradeCommand extends Subcommand {
                 .withRandomRuns(schedules == null ? 0 : schedules);
         return GradingRequest.of(LabHome.path(), purpose(sandbox.isPresent()), layers.choice(), selection)
                 .with(isolation.seeds(Optional.ofNullable(seed)))
-                .with(brief ? GradingRequest.Detail.FIRST_MISTAKE : GradingRequest.Detail.FULL)
+                .with(detail(sandbox.isPresent()))
                 .runWith(sandbox, jobs != null ? jobs : Runtime.getRuntime().availableProcessors());
+    }
+
+    /** Files name the trace of each failure, and {@code ./lab show} must not run isolated code for a postponed page. */
+    private GradingRequest.Detail detail(boolean isIsolated) {
+        if (brief) {
+            return GradingRequest.Detail.FIRST_MISTAKE;
+        }
+        boolean needsAll = isIsolated || json != null || junitXml != null;
+        return needsAll ? GradingRequest.Detail.FULL : GradingRequest.Detail.FIRST_FAILURE;
     }
 
     /** Whoever isolates code, or asks only for the points of another folder, grades a submission. */
@@ -123,11 +148,7 @@ final class GradeCommand extends Subcommand {
             ProgressFile savedProgress, Grading.Result result, GradedWork work, boolean recordsFailure) {
         GradeReport ofCode = result.report().filterTests(test -> !PuzzleGrading.namesOnlyPuzzles(test.step()));
         if (recordsFailure && !work.tests().isEmpty()) {
-            savedProgress.recordFailure(
-                    ofCode,
-                    PrimaryFailure.of(ofCode)
-                            .map(test -> result.changedCode().get(test.name()))
-                            .orElse(layers.choice()));
+            savedProgress.recordFailure(ofCode, layers.choice()); // forgets a failure that is fixed
         }
         // With --schedules, a test may have passed only for lack of runs. The checks of tasks count if they are not
         // random.
@@ -179,10 +200,7 @@ final class GradeCommand extends Subcommand {
     }
 
     /** Prints and stores {@code report}. Returns the exit code. */
-    private int publish(GradedWork work, GradeReport report, boolean recordsFailure, double seconds) {
-        if (!work.leftOut().isEmpty()) {
-            printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
-        }
+    private int publish(GradedWork work, GradeReport report, TextReport text, double seconds) {
         // a check has tests without points
         List<LabTask> tasks = namedTasks(work);
         boolean areTasksDone = tasks.stream()
@@ -190,12 +208,7 @@ final class GradeCommand extends Subcommand {
                         TaskProgress.of(task.step().name(), report.allTests().toList())
                                         .statusOf(task)
                                 == GradeReport.Status.PASSED);
-        boolean hasOtherTargets = report.allTests()
-                .anyMatch(test -> tasks.stream().noneMatch(task -> task.tests().contains(test.name())));
-        new TextReport(out(), LabHome.path(), coverage)
-                .withChecks(tasks, hasOtherTargets)
-                .offeringMoreHints(recordsFailure)
-                .print(report, seconds);
+        text.print(report, seconds);
         boolean isSuccess = finishHunt(work.isSuccess(report) && areTasksDone);
 
         if (json != null) {

@@ -15,6 +15,7 @@ import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
+import io.multiraft.grader.report.Paragraphs;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.CodeOfPage;
 import io.multiraft.grader.run.EarlierLabHint;
@@ -39,18 +40,15 @@ final class HintCommand extends Subcommand {
     public Integer call() {
         ProgressFile progress = new ProgressFile(LabHome.path());
         HintText hint = chooseHint(progress, new TestCatalogue());
-        int shown = progress.advanceHint(hint.topic().toString(), hint.levels().size());
-
+        int shown = progress.advanceHint(hint.id(), hint.levels());
         printLine(Text.format("report.hint-for", hint.topic()));
-        for (int level = 1; level <= shown; level++) {
-            TextReport.printParagraph(
-                    out(),
-                    Text.format("report.hint-level", level, hint.levels().size()),
-                    hint.levels().get(level - 1));
-        }
+        hint.print(
+                new Paragraphs(out(), TextReport.WIDTH),
+                shown,
+                level -> Text.format("report.hint-level", level, hint.levels()));
         Optional<LastFailure> explained = progress.lastFailure()
                 .filter(failure -> failure.property() != null
-                        && progress.hintFor(failure).topic().equals(hint.topic()));
+                        && progress.hintFor(failure).id().equals(hint.id()));
         explained
                 .flatMap(failure -> EarlierLabHint.forStep(failure.step(), new LayerCompiler(LabHome.path())))
                 .ifPresent(sentence -> TextReport.printParagraph(out(), "", sentence.shown()));
@@ -58,7 +56,7 @@ final class HintCommand extends Subcommand {
                 .flatMap(failure -> FailurePages.of(LabHome.path()).latest(failure.test() + "-"))
                 .flatMap(page -> CodeOfPage.noteOn(page, LabHome.path()))
                 .ifPresent(note -> printLine(Text.format("report.note", note)));
-        if (shown < hint.levels().size()) {
+        if (shown < hint.levels()) {
             printLine(Text.format("report.next-hint"));
         }
         return ExitCode.OK;

@@ -176,7 +176,7 @@ public final class Lab implements Callable<Integer> {
         commands.forEach(commandLine::addSubcommand);
         commandLine.setUsageHelpWidth(HELP_WIDTH).setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.getCommandSpec().usageMessage().sectionKeys(List.of(Overview.SECTION));
-        commandLine.getHelpSectionMap().put(Overview.SECTION, help -> Overview.text());
+        commandLine.getHelpSectionMap().put(Overview.SECTION, help -> Overview.text(/* isComplete= */ true));
         commandLine.setHelpFactory((command, colors) -> new CommandLine.Help(withHelpTexts(command), colors));
         addVersion(commandLine);
         return commandLine;
@@ -307,7 +307,8 @@ public final class Lab implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        spec.commandLine().usage(spec.commandLine().getOut());
+        spec.commandLine().getOut().print(Overview.text(/* isComplete= */ false));
+        spec.commandLine().getOut().flush();
         return ExitCode.CANNOT_START;
     }
 }

@@ -13,6 +13,7 @@ import io.multiraft.grader.mutants.LaterLabs;
 import io.multiraft.grader.mutants.MutantEvaluation;
 import io.multiraft.grader.mutants.MutantReport;
 import io.multiraft.grader.mutants.MutantReport.MutantResult;
+import io.multiraft.grader.mutants.NamedLine;
 import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.mutants.PatchRunner;
@@ -254,6 +255,7 @@ final class MutantsCommand extends Subcommand {
                 + "; first rule: right " + report.count(HintEvaluation.Result::hasRightRule)
                 + "; hints: " + counts(report, HintEvaluation.Fit.values(), HintEvaluation.Result::fit)
                 + "; pages: " + counts(report, WrittenPage.Marks.values(), HintEvaluation.Result::page)
+                + "; lines: " + counts(report, NamedLine.values(), HintEvaluation.Result::line)
                 + "; lists of events: checked " + report.count(result -> result.gaps() != null)
                 + ", incomplete " + report.count(HintEvaluation.Result::lacksEvents);
         report.byLab()
@@ -290,6 +292,9 @@ final class MutantsCommand extends Subcommand {
         if (size != null && !size.isShort()) {
             printLine("      long: " + size.events() + " events, " + size.words() + " words"
                     + (size.largeNumbers() ? ", large numbers" : ""));
+        }
+        if (result.line() == NamedLine.NOT_ON_PAGE) {
+            printLine("      line: the page does not show it in a marked event");
         }
         if (result.lacksEvents()) {
             result.gaps().forEach(gap -> printLine("      events: " + gap));

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The help of {@code ./lab} without a command: the most useful commands, grouped by purpose. It fits on one screen. */
+/** The help of {@code ./lab} without a command: the most useful commands, grouped by purpose. */
 final class Overview {
     /** Key of the section of the help message that contains this text. */
     static final String SECTION = "overview";
@@ -30,16 +30,20 @@ final class Overview {
 
     private Overview() {}
 
-    /** The student's current step and the command to enter next, followed by the list of commands. */
-    static String text() {
+    /**
+     * The student's current step and the command to enter next, followed by the list of commands.
+     *
+     * @param isComplete whether the commands for instructors and for real servers are listed, instead of only named
+     */
+    static String text(boolean isComplete) {
         try {
-            return text(new TestCatalogue());
+            return text(new TestCatalogue(), isComplete);
         } catch (IllegalArgumentException e) { // picocli would print a stack trace for --help
             return "lab: " + e.getMessage() + "\n";
         }
     }
 
-    private static String text(TestCatalogue catalogue) {
+    private static String text(TestCatalogue catalogue, boolean isComplete) {
         Course course = catalogue.course();
         ProgressFile progress = new ProgressFile(LabHome.path());
         Optional<StepProgress> current = progress.currentStep(catalogue.all());
@@ -60,15 +64,25 @@ final class Overview {
         List<String> paragraphs = new ArrayList<>();
         paragraphs.add(
                 Text.concat(heading, openPuzzles(course, assignment), next).shown());
+        if (hasSolutions() && course.goesLabByLab() && current.filter(StepProgress::optional).isPresent()) {
+            paragraphs.add(Text.format("cli.for-readers", Text.page("docs/multi-raft.md")));
+        }
         if (progress.hasResultOfOtherGrader(catalogue.all())) {
             paragraphs.add(Text.format("cli.grader-changed"));
         }
         paragraphs.add(Text.format("cli.overview-students", Columns.padded(assignment.name(), NAME_WIDTH)));
-        if (!Skeleton.labs(LabHome.path()).isEmpty()) {
+        if (isComplete && hasSolutions()) {
             paragraphs.add(Text.format("cli.overview-instructors", course.goesLabByLab() ? "lab1" : "NAME"));
         }
-        paragraphs.add(Text.format("cli.overview-system"));
+        paragraphs.add(Text.format(
+                isComplete ? "cli.overview-system" : hasSolutions() ? "cli.folded-of-clone" : "cli.folded-of-student"));
+        paragraphs.add(Text.format("cli.overview-end"));
         return String.join("\n\n", paragraphs) + "\n";
+    }
+
+    /** Whether this is a clone of the whole project, and not a student's repository. */
+    private static boolean hasSolutions() {
+        return !Skeleton.labs(LabHome.path()).isEmpty();
     }
 
     private static Text describe(StepProgress step, ProgressFile progress) {

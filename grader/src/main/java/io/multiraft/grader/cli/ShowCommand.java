@@ -7,11 +7,13 @@ import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.CodeOfPage;
 import io.multiraft.grader.run.FailurePages;
+import io.multiraft.grader.run.PostponedPage;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.watch.DesktopBrowser;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -46,12 +48,19 @@ final class ShowCommand extends Subcommand {
 
     /** A whole name comes before the beginning of another one. Anything else means what it means to a grading. */
     private static Path pageOf(String test, FailurePages pages) {
-        return pages.latest(test + "-")
-                .or(() -> pages.latest(test))
+        return find(test + "-", pages)
+                .or(() -> find(test, pages))
                 .or(() -> new TestCatalogue()
                         .select(List.of(test)).stream()
-                                .flatMap(each -> pages.latest(each.name() + "-").stream())
+                                .flatMap(each -> find(each.name() + "-", pages).stream())
                                 .findFirst())
                 .orElseThrow(() -> new IllegalArgumentException(Text.format("cli.no-diagram-of-test", test)));
+    }
+
+    private static Optional<Path> find(String prefix, FailurePages pages) {
+        if (pages.latest(prefix).isEmpty()) {
+            PostponedPage.write(LabHome.path(), prefix);
+        }
+        return pages.latest(prefix);
     }
 }

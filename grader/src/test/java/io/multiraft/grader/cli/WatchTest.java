@@ -55,8 +55,8 @@ class WatchTest {
         CompletableFuture.delayedExecutor(MAX_SECONDS, TimeUnit.SECONDS).execute(watch::destroyForcibly);
         try {
             screen = watch.inputReader(StandardCharsets.UTF_8);
-            awaitText("FAILED    a server grants its vote to the first candidate of a term");
-            awaitText("look at   lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java:");
+            awaitText("FAILED    step 1A, task 2 of 3: Vote and follow a leader");
+            awaitText("where     n1 gave its reply to n3 at RaftNode.java:");
             Files.writeString(file, correct);
             awaitText("FIXED     a server grants its vote to the first candidate of a term");
             Files.writeString(file, correct.replace(VOTE_CHECK, "if (unknownName"));

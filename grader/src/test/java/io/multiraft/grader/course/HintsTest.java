@@ -143,10 +143,10 @@ class HintsTest {
     }
 
     @Test
-    void eachHintHasThreeLevelsAndTheCatalogueHasNoOthers() {
+    void eachHintHasItsWordsAndTheCatalogueHasNoOthers() {
         for (Hint hint : ALL) {
             assertThat(hint.question().toString()).as(hint.id()).endsWith("?");
-            assertThat(hint.rulesWithReferences()).as(hint.id()).endsWith(".");
+            assertThat(hint.explanation(List.of()).toString()).as(hint.id()).endsWith(".");
             assertThat(hint.check().toString()).as(hint.id()).endsWith(".");
         }
         assertThat(GraderSources.catalogue().keySet().stream().filter(key -> key.startsWith("hints")))
@@ -214,13 +214,12 @@ class HintsTest {
                 .toList();
 
         assertThat(unknown)
-                .as("describe what the code does, and put methods of the skeleton into the key method")
+                .as("describe what the code does, without methods of the skeleton")
                 .isEmpty();
     }
 
-    /** The methods of a hint are printed only if the student's code has them. */
     @Test
-    void theLastLevelIsClearWithoutTheMethodOfItsHint() {
+    void theCheckIsClearWithoutTheMethodOfItsHint() {
         assertThat(ALL.stream().filter(hint -> hint.method().isPresent()))
                 .filteredOn(hint -> hint.check().toString().matches("(Call it|It must) .*")
                         || hint.check().toString().contains("this method"))
@@ -229,9 +228,7 @@ class HintsTest {
 
     @Test
     void theSkeletonHasAllMethodsOfHints() {
-        assertThat(ALL)
-                .allSatisfy(hint -> assertThat(hint.methods()).as(hint.id()).hasSizeLessThanOrEqualTo(4));
-        assertThat(ALL.stream().flatMap(hint -> hint.methods().stream()).distinct())
+        assertThat(ALL.stream().flatMap(hint -> hint.method().stream()).distinct())
                 .filteredOn(method -> !isMethodOfSkeleton(method))
                 .isEmpty();
     }

@@ -183,7 +183,7 @@ final class PlantedBug {
         GradeReport report = new GradeReportBuilder(1, Set.of(), (any, failed) -> failure, new LayerCompiler(home))
                 .build(List.of(tally), List.of());
         StringWriter printed = new StringWriter();
-        new TextReport(new PrintWriter(printed), home, false).print(report, 1);
+        new TextReport(new PrintWriter(printed), home, TextReport.Extent.DETAILS).print(report, 1);
         return printed.toString();
     }
 

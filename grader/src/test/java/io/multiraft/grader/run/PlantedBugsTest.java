@@ -182,7 +182,7 @@ class PlantedBugsTest {
                 new Row("a failed check names only its own task and the summary of its rule")
                         .inReference("ShardApplication", "return group.bucketOf.*", "return 0;")
                         .fails("theRangeOfABucketHasExactlyItsKeys")
-                        .quotes("task This test checks task 4 of 8", "rule 4A.7 (safety): ")
+                        .quotes("Fix this first: step 4A, task 4 of 8", "rule 4A.7 (safety): ")
                         .quotes("lab4-shardkv.md#4a-task-4-of-8")
                         .omits("written earlier", "task 3"));
     }

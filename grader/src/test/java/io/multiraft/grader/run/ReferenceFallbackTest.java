@@ -66,7 +66,10 @@ class ReferenceFallbackTest {
                 seeds,
                 (tests, runSeeds) ->
                         tests.stream().map(each -> run(each, runSeeds, code)).toList());
-        List<ReferenceFallback.Result> results = fallback.applyTo(own);
+        fallback.prepare(own);
+        List<ReferenceFallback.Result> results = own.stream()
+                .flatMap(tally -> fallback.applyTo(tally, own).stream())
+                .toList();
         notes = fallback.notes(results, MINE).toString();
         return results;
     }

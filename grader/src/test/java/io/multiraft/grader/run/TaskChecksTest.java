@@ -92,7 +92,7 @@ class TaskChecksTest {
                 "curConfig.version() == 0 && next.version() > 0",
                 "next.version() > curConfig.version()");
 
-        assertThat(grade("4Btask1", "4Btask2")).contains("4B failed", "HANDOVER", "next is task 1 of 6");
+        assertThat(grade("4Btask1", "4Btask2")).contains("4B failed", "HANDOVER", "Fix this first: step 4B, task 1 of 6");
     }
 
     @Test
@@ -101,7 +101,7 @@ class TaskChecksTest {
         write("4A", 7, "RoutingClient", "isRefreshing = false;", "");
 
         assertThat(grade("4Atask7"))
-                .contains("next is task 7 of 8", "This test checks task 7 of 8", "#4a-task-7-of-8")
+                .contains("Fix this first: step 4A, task 7 of 8", "#4a-task-7-of-8")
                 .doesNotContain("task 5");
     }
 
@@ -110,7 +110,7 @@ class TaskChecksTest {
     void aWholeStepBeginsAtItsFirstWrongTask() {
         write("4A", 7, "RoutingClient", "isRefreshing = false;", "");
 
-        assertThat(grade("4A")).contains("next is task 5 of 8", "This test checks task 5 of 8", "#4a-task-5-of-8");
+        assertThat(grade("4A")).contains("Fix this first: step 4A, task 5 of 8", "#4a-task-5-of-8");
     }
 
     @Test
@@ -119,7 +119,7 @@ class TaskChecksTest {
         write("4A", 3, "ShardApplication", "group.serves(bucket) ? store.read", "bucket >= 0 ? store.read");
 
         assertThat(grade(/* brief= */ false, "4Atask3"))
-                .contains("next is task 3 of 8", "has reached BucketKeys.of, which is not written yet.")
+                .contains("Fix this first: step 4A, task 3 of 8", "has reached BucketKeys.of, which is not written yet.")
                 .contains("This check does not need that method, which belongs to step 4A, task 4 of 8")
                 .contains("It was called at ", "picture file:");
     }
@@ -164,7 +164,7 @@ class TaskChecksTest {
                 ".setError(TransferError.NOT_LEADER)",
                 ".setError(notLeader.leaderHint().isEmpty() ? TransferError.OK : TransferError.NOT_LEADER)");
 
-        assertThat(grade("4Dtask1")).contains("This test checks task 1 of 2", "4D.5");
+        assertThat(grade("4Dtask1")).contains("Fix this first: step 4D, task 1 of 2", "4D.5");
     }
 
     @Test
@@ -173,7 +173,7 @@ class TaskChecksTest {
         new TaskStages(HOME, LabStep.named("4B")).write(5, repository);
 
         assertThat(grade(/* brief= */ false, "4Btask6"))
-                .contains("has called ShardKv.proposeNoOpIfNeeded", "violated LIVENESS", " hint ");
+                .contains("has called ShardKv.proposeNoOpIfNeeded", "violated LIVENESS", "./lab hint");
     }
 
     @Test
@@ -183,7 +183,7 @@ class TaskChecksTest {
         edit("RaftNode", "follower.peer(), round)", "follower.peer(), leader.pendingReads().round())");
 
         assertThat(grade(/* brief= */ false, "2Dtask2"))
-                .contains("rule 2D.3", " hint ")
+                .contains("rule 2D.3", "./lab hint")
                 .doesNotContain("PendingReads");
     }
 
@@ -192,7 +192,7 @@ class TaskChecksTest {
     void aFailedCheckRunsNoTestOfAnEarlierStep() {
         write("4B", 1, "GroupState", "BUCKET_PREFIX.size()", "0");
 
-        assertThat(grade("4Btask1")).contains("task This test checks task 1 of 6");
+        assertThat(grade("4Btask1")).contains("Fix this first: step 4B, task 1 of 6");
         assertThat(failedTests).isNotEmpty().allMatch(test -> test.step().equals("4B"));
     }
 
@@ -221,7 +221,7 @@ class TaskChecksTest {
         write("4A", 8, "RoutingClient", "startAttempt(pending, true);", "context.cancelTimer(ATTEMPT_TIMER);");
 
         assertThat(grade(/* brief= */ false, "4Atask8"))
-                .contains("next is task 8", "rule 4A.14")
+                .contains("Fix this first: step 4A, task 8", "rule 4A.14")
                 .doesNotContain("2B.16", "4Atask6", "4Atask7");
     }
 
@@ -376,7 +376,7 @@ class TaskChecksTest {
                 .runWith(Optional.empty(), 1);
         StringWriter screen = new StringWriter();
         GradeReport report = Grading.execute(request, progress).report();
-        new TextReport(new PrintWriter(screen), HOME, false)
+        new TextReport(new PrintWriter(screen), HOME, TextReport.Extent.DETAILS)
                 .withChecks(tasks, /* hasOtherTargets= */ false)
                 .print(report, 1);
         return screen.toString().replaceAll("\\s+", " ");

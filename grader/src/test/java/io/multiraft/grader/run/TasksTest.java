@@ -88,15 +88,19 @@ class TasksTest {
                     .as("after task %d, only written code fails, and no untouched stub", done)
                     .isEqualTo(nextHasNoGaps ? List.of(checks.get(done)) : List.of());
             StringWriter screen = new StringWriter();
-            new TextReport(new PrintWriter(screen), HOME, false).print(report, 1);
+            new TextReport(new PrintWriter(screen), HOME, TextReport.Extent.DETAILS).print(report, 1);
 
             softly.assertThat(passed(report))
                     .as("the checks that pass after task %d%n%s", done, screen)
                     .containsExactlyInAnyOrderElementsOf(justDone);
-            softly.assertThat(screen.toString())
-                    .contains(done < tasks.size() ? "next is task " + (done + 1) + " of " + tasks.size() : "last task");
             if (nextHasNoGaps) {
-                softly.assertThat(screen.toString()).doesNotContain("is from step", "fails too");
+                softly.assertThat(screen.toString())
+                        .contains(tasks.get(done).command())
+                        .doesNotContain("fails too");
+            } else {
+                softly.assertThat(screen.toString())
+                        .contains(
+                                done < tasks.size() ? "next is task " + (done + 1) + " of " + tasks.size() : "last task");
             }
             if (PRINTS) {
                 List<TestCase> all = RunFixture.CATALOGUE.select(List.of(step.name())).stream()

@@ -72,11 +72,12 @@ class WatchScreenTest {
     void theFirstFailureStaysOnTheScreen() {
         screen.failed(TESTS.get(0), votedTwice("n1 voted twice"));
         assertThat(textOf(screen))
-                .contains("FAILED", TESTS.get(0).title(), "n1 voted twice", "page      is being written");
+                .contains("FAILED    step 1A, task 2 of 3", "n1 voted twice", "rule      1A.9")
+                .doesNotContain("Press p");
         screen.finished(failed(TESTS.get(1), "another failure"));
         screen.finished(failed(TESTS.get(0), "n1 voted twice"));
         assertThat(textOf(screen))
-                .contains("n1 voted twice", ".lab/failures/page.html")
+                .contains("n1 voted twice", "Press p")
                 .doesNotContain("another failure");
         assertThat(screen.failedTest()).contains(TESTS.get(0));
     }
@@ -89,12 +90,12 @@ class WatchScreenTest {
     }
 
     @Test
-    void onlyAHuntKeepsThePlaceToItself(@TempDir Path folder) {
+    void onlyAHuntKeepsTheTaskToItself(@TempDir Path folder) {
         FileAccess.writeAll(folder, SampleFiles.below(SampleFiles.LAB1, SampleFiles.skeleton()));
-        assertThat(linesAfterFailureIn(folder)).anyMatch(line -> line.contains("RaftNode"));
 
+        assertThat(linesAfterFailureIn(folder)).anyMatch(line -> line.contains("task 2"));
         FileAccess.write(folder.resolve(LabHome.HUNT_FILE), "1A");
-        assertThat(linesAfterFailureIn(folder)).noneMatch(line -> line.contains("RaftNode"));
+        assertThat(linesAfterFailureIn(folder)).noneMatch(line -> line.contains("task 2") || line.contains("1A.9"));
     }
 
     private List<String> linesAfterFailureIn(Path folder) {
@@ -126,11 +127,29 @@ class WatchScreenTest {
     @Test
     void hintsAppearOneByOne() {
         screen.finished(failed(VOTE_TEST, "n1 voted twice"));
-        assertThat(textOf(screen)).contains("?").doesNotContain("Rule 1A.9");
+        assertThat(textOf(screen)).doesNotContain("?");
         screen.showNextHint();
-        assertThat(textOf(screen)).contains("Rule 1A.9").doesNotContain("RaftNode.requestVote");
+        assertThat(textOf(screen)).contains("?").doesNotContain("votedFor belongs");
         screen.showNextHint();
-        assertThat(textOf(screen)).containsIgnoringWhitespaces("look at RaftNode.requestVote");
+        assertThat(textOf(screen)).contains("votedFor belongs").containsOnlyOnce("1A.9");
+    }
+
+    @Test
+    void theBarShowsWhatHasPassed() {
+        TESTS.forEach(test -> screen.finished(failed(test, "n1 voted twice")));
+        assertThat(textOf(screen)).contains("[" + "-".repeat(24) + "] 0 of");
+
+        TESTS.forEach(test -> screen.finished(passed(test)));
+        assertThat(textOf(screen)).contains("[" + "#".repeat(24) + "]");
+    }
+
+    @Test
+    void theScreenSaysWhenATaskIsDone() {
+        List<TestCase> check = RunFixture.CATALOGUE.checkOf(LabTask.of("1A").getFirst());
+        assertThat(textOf(screen)).doesNotContain("You have finished");
+
+        check.forEach(test -> screen.finished(passed(test)));
+        assertThat(textOf(screen)).contains("You have finished task 1 of 3");
     }
 
     @Test
@@ -195,7 +214,7 @@ class WatchScreenTest {
         assertThat(textOf(halfDone)).contains("task 2 of 6", "write it").doesNotContain("FAILED");
 
         halfDone.finished(failed(checks.get(1), "the chunk is wrong"));
-        assertThat(textOf(halfDone)).contains("task 2 of 6", "FAILED", "the chunk is wrong");
+        assertThat(textOf(halfDone)).contains("finished task 1 of 6", "FAILED", "the chunk is wrong");
     }
 
     @Test
@@ -208,7 +227,7 @@ class WatchScreenTest {
         begun.finished(unwritten(checks.get(1)));
 
         assertThat(textOf(begun))
-                .contains("task 1 of 6", "FAILED", "a version was skipped")
+                .contains("FAILED", "a version was skipped")
                 .doesNotContain("NOT STARTED");
     }
 

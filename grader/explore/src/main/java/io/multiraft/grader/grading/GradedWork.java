@@ -92,11 +92,8 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
      */
     public Grading.Result grade(GradingRequest request, GradingProgress progress) {
         Course course = catalogue.course();
-        Grading.Result ofCode =
-                Grading.execute(course.goesLabByLab() ? request : request.skippingBrokenLabs(), progress);
-        GradeReport report = puzzles.addTo(
-                ofCode.report().mapTests(test -> course.isBonus(test.step()) ? test.asBonus() : test),
-                request.code().defaultImplementation());
+        Grading.Result ofCode = Grading.execute(course.goesLabByLab() ? request : request.skippingBrokenLabs(), progress);
+        GradeReport report = puzzles.addTo(withBonus(ofCode.report()), request.code().defaultImplementation());
         boolean ranNothing = report.allSteps().allMatch(step -> step.status() == GradeReport.Status.INCONCLUSIVE);
         for (ImplementationException problem : ofCode.brokenLabs()) {
             if (report.score() == 0 && (ranNothing || problem.kind() == ImplementationException.Kind.CODE)) {
@@ -104,6 +101,11 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
             }
         }
         return ofCode.with(report);
+    }
+
+    /** {@code report}, in which the points of the course's bonus steps are a bonus. */
+    public GradeReport withBonus(GradeReport report) {
+        return report.mapTests(test -> catalogue.course().isBonus(test.step()) ? test.asBonus() : test);
     }
 
     /**

@@ -59,6 +59,16 @@ public record Finding(Property property, Text facts) {
         return facts.parts().filter(part -> !part.rules().isEmpty());
     }
 
+    /** The first message that declares which {@link ActionKind} it is about; empty if none does. */
+    public Optional<Text> messageAboutAction() {
+        return facts.parts().filter(part -> ActionKind.of(part).isPresent()).findFirst();
+    }
+
+    /** The kind of action that the finding is about; empty if it declares none. */
+    public Optional<ActionKind> action() {
+        return messageAboutAction().flatMap(ActionKind::of);
+    }
+
     /** What rules, tasks and hints refer to: the {@code mistake} that has led to this finding, or else the finding. */
     public Finding cause(Optional<Mistake> mistake) {
         return new Finding(property, mistake.map(Mistake::facts).orElse(facts));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.text.Text;
@@ -13,11 +12,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A hint in three levels, from a question to what should be checked. It is a table in a file of {@link Hints}. Its words
- * are in the catalogue: {@code ID.question} and {@code ID.check}. The second level {@linkplain #quotes quotes rules};
- * only a hint that quotes none has {@code ID.why} instead. A table with {@code words} shares the words
- * of the hint with that id. The words must hold for every design, so the methods of the skeleton stand only in the
- * key {@code method}, which has one name or a list.
+ * A question about a failure, and what to check. It is a table in a file of {@link Hints}. Its words are in the catalogue:
+ * {@code ID.question} and {@code ID.check}. A hint that {@linkplain #quotes quotes} no rule also has {@code ID.why}. A
+ * table with {@code words} shares the words of the hint with that id. The words must hold for every design, and for
+ * every finding that the table selects. The key {@code method} names the method of the skeleton with which a step
+ * begins, or into which a hunt may plant a bug against the hint's rules.
  *
  * <p>The hint applies to a finding that meets all of the following conditions that the table has:
  *
@@ -35,9 +34,6 @@ import tools.jackson.databind.node.ObjectNode;
  * @param id for example {@code hints-lab1.voted-twice}
  */
 public record Hint(String id, JsonNode table) {
-
-    /** Number of levels. */
-    public static final int LEVELS = 3;
 
     /** This hint for a failure that has broken these {@code rules}. If one of them is the rule of a step, it cites them. */
     public Hint about(List<String> rules) {
@@ -107,7 +103,7 @@ public record Hint(String id, JsonNode table) {
         return strings("in");
     }
 
-    /** The rules that the second level quotes: those of the key {@code cites}, or else those of the key {@code rules}. */
+    /** The rules that explain the hint: those of the key {@code cites}, or else those of the key {@code rules}. */
     List<String> quotes() {
         return strings(table.has("cites") ? "cites" : "rules");
     }
@@ -125,41 +121,9 @@ public record Hint(String id, JsonNode table) {
         return string("section");
     }
 
-    /** The methods of the skeleton that the hint concerns, for example {@code RaftNode.requestVote}. */
-    List<String> methods() {
-        return table.path("method").isString() ? List.of(table.get("method").asString()) : strings("method");
-    }
-
-    /** The first of the {@link #methods}, which is the main one. */
+    /** The method of the skeleton that the hint concerns, for example {@code RaftNode.requestVote}. */
     public Optional<String> method() {
-        return methods().stream().findFirst();
-    }
-
-    /** The {@link #methods}, without those that students begin only after the task that {@code test} checks. */
-    public List<String> methodsFor(String test) {
-        List<LabTask> tasks = LabStep.ALL.stream()
-                .flatMap(step -> LabTask.of(step.name()).stream())
-                .toList();
-        int checked = LabTask.checkedBy(test).map(tasks::indexOf).orElse(tasks.size());
-        return methods().stream()
-                .filter(method ->
-                        Iterables.indexOf(tasks, task -> task.methods().contains(method)) <= checked)
-                .toList();
-    }
-
-    /**
-     * The first of the {@link #methods} that is known to belong to the rule that a failure of {@code test} has broken. For
-     * this, the hint must cite a single rule, and the method must be one of the checked task, or else of the task with that rule.
-     */
-    public Optional<String> methodOfRule(String test) {
-        if (cites().size() != 1) {
-            return Optional.empty();
-        }
-        Optional<LabTask> task =
-                LabTask.checkedBy(test).or(() -> Rule.find(cites().get(0)).flatMap(Rule::task));
-        return methods().stream()
-                .filter(name -> task.map(each -> each.methods().contains(name)).orElse(true))
-                .findFirst();
+        return string("method");
     }
 
     /** The id under which the catalogue has the words. */
@@ -172,30 +136,38 @@ public record Hint(String id, JsonNode table) {
         return Text.of(words() + ".question");
     }
 
-    /**
-     * The second level, in the reader's language: the rules that the hint cites, or else its own explanation. It ends with
-     * the places in the paper and in the manual.
-     */
-    public String rulesWithReferences() {
-        List<Rule> cited = Rule.findAll(quotes());
-        List<Text> sentences = new ArrayList<>();
-        if (cited.isEmpty()) {
-            sentences.add(Text.of(words() + ".why"));
-        }
-        cited.forEach(rule -> sentences.add(Text.of("course.quoted-rule", rule.quotation())));
-
-        List<Text> places = new ArrayList<>();
-        string("paper").ifPresent(paper -> places.add(Text.of("course.in-paper", paper)));
-        Stream.concat(cited.stream().map(Rule::section), section().stream())
-                .distinct()
-                .forEach(section -> places.add(Text.page(section)));
-        if (!places.isEmpty()) {
-            sentences.add(Text.of("course.see", Text.join("text.join.and", places)));
-        }
-        return Text.sentences(sentences).shown();
+    /** The second level of the hint for a failure whose report has quoted the {@code reported} rules. */
+    public Text explanation(List<String> reported) {
+        return Text.sentences(reason(reported), check(), references(reported));
     }
 
-    /** The third level: what students should check. It must be clear without the {@link #methods}. */
+    /** The rules that the hint quotes, except for the {@code reported} ones; or else its own reason. */
+    public Text reason(List<String> reported) {
+        return quotes().isEmpty()
+                ? Text.of(words() + ".why")
+                : Text.sentences(furtherRules(reported).stream()
+                        .map(rule -> Text.of("course.quoted-rule", rule.quotation()))
+                        .toList());
+    }
+
+    /** The places in the paper and in the manual, except for those of the {@code reported} rules. */
+    public Text references(List<String> reported) {
+        List<String> known = Rule.findAll(reported).stream().map(Rule::section).toList();
+        List<Text> places = new ArrayList<>();
+        string("paper").ifPresent(paper -> places.add(Text.of("course.in-paper", paper)));
+        Stream.concat(furtherRules(reported).stream().map(Rule::section), section().stream())
+                .distinct()
+                .filter(section -> !known.contains(section))
+                .forEach(section -> places.add(Text.page(section)));
+        return places.isEmpty() ? Text.EMPTY : Text.of("course.see", Text.join("text.join.and", places));
+    }
+
+    private List<Rule> furtherRules(List<String> reported) {
+        return Rule.findAll(
+                quotes().stream().filter(rule -> !reported.contains(rule)).toList());
+    }
+
+    /** What students should check. */
     public Text check() {
         return Text.of(words() + ".check");
     }

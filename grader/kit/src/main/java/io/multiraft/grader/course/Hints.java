@@ -47,7 +47,7 @@ public final class Hints {
         return upTo(LabDescription.ALL.getLast().name());
     }
 
-    /** The rules of {@code step} for which each method is the main one of a hint, such as {@code RaftLog.append}. */
+    /** The rules of {@code step} for which each method is that of a hint, such as {@code RaftLog.append}. */
     public static SetMultimap<String, String> rulesByMethod(LabStep step) {
         SetMultimap<String, String> rules = HashMultimap.create();
         all().filter(hint -> step.rules().containsAll(hint.cites()))

@@ -35,7 +35,6 @@ public final class SourceMethods {
 
     private static final Pattern TODO_EXCEPTION = Pattern.compile(
             "new\\s+TodoException\\(\\s*\"(\\d[A-Z])\"\\s*,\\s*((?:\"(?:[^\"\\\\]|\\\\.)*+\"[\\s+]*+)++)\\)");
-    private static final Pattern FRAME = Pattern.compile("\\((\\w+\\.java):(\\d+)\\)");
     private static final Pattern TODO_COMMENT = Pattern.compile("//\\s*TODO (\\d[A-Z])\\b(.*)");
 
     /** These limits are far above what honest code needs. They bound the time and memory for any file. */
@@ -220,20 +219,6 @@ public final class SourceMethods {
                         .declarations.get().entrySet().stream()
                                 .filter(declaration -> declaration.getValue().equals(classAndName[1]))
                                 .map(declaration -> home.relativize(file) + ":" + declaration.getKey()))
-                .findFirst();
-    }
-
-    /**
-     * Searches {@code message} for a place of the form {@code (File.java:LINE)} that is in the student's code. Returns
-     * it as {@code PATH:LINE}, where the path is relative to the repository {@code home}.
-     */
-    public static Optional<String> locateFrame(Path home, String message) {
-        return FRAME.matcher(message)
-                .results()
-                .flatMap(frame -> packagesOfStudent(home)
-                        .flatMap(tree -> tree.files().stream())
-                        .filter(file -> file.endsWith(frame.group(1)))
-                        .map(file -> home.relativize(file) + ":" + frame.group(2)))
                 .findFirst();
     }
 }

@@ -25,12 +25,6 @@ final class StubsForPulling {
         return !stubs.isEmpty() && pushes(tree) ? stubs : List.of();
     }
 
-    /** Whether the class {@code name} exists only for a method that the design of {@code tree} does not need. */
-    static boolean isUnneededClass(String name, SourceTree tree) {
-        return unneededAmong(SourceMethods.markedMethods(tree), tree).stream()
-                .anyMatch(gap -> gap.name().equals(name + ".sendRequests"));
-    }
-
     private static boolean pushes(SourceTree tree) {
         return tree.files().stream().anyMatch(file -> new SourceMethods(file).mentions("getPushMethod"));
     }

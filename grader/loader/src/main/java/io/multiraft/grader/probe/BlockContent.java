@@ -19,6 +19,7 @@ public final class BlockContent {
     private boolean hasCondition;
     private boolean assigns;
     private boolean throwsException;
+    private boolean returnsValue;
 
     void add(AbstractInsnNode instruction) {
         int opcode = instruction.getOpcode();
@@ -36,6 +37,7 @@ public final class BlockContent {
         hasCondition |= instruction instanceof JumpInsnNode && opcode != Opcodes.GOTO;
         assigns |= opcode == Opcodes.PUTFIELD;
         throwsException |= opcode == Opcodes.ATHROW;
+        returnsValue |= opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN;
     }
 
     private static String nameOf(String owner, String member) {
@@ -60,6 +62,11 @@ public final class BlockContent {
     /** Whether the block tests a condition. A {@code switch} does not count. */
     public boolean hasCondition() {
         return hasCondition;
+    }
+
+    /** Whether the block returns a value. */
+    public boolean returnsValue() {
+        return returnsValue;
     }
 
     /** Whether the block calls a method or assigns a field, and not just to throw an exception. */

@@ -132,6 +132,11 @@ public final class MethodCall {
                 .findFirst();
     }
 
+    /** Whether the block with this number has run. */
+    public boolean hasRun(int block) {
+        return blocks.get(block);
+    }
+
     /** The blocks that have run. */
     public List<ProbedMethod.Block> blocks() {
         return blocks.stream().mapToObj(method.blocks()::get).toList();

@@ -73,7 +73,6 @@ class GapsTest {
         FileAccess.write(tree.folder().resolve("Pusher.java"), "class Pusher { Object method = getPushMethod(); }");
 
         assertThat(SourceMethods.unwrittenMethods(tree)).isEmpty();
-        assertThat(new UnusedClasses(home, home).contains("BucketPuller")).isTrue();
     }
 
     @ParameterizedTest

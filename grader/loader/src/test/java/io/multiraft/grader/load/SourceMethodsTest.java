@@ -53,8 +53,5 @@ class SourceMethodsTest {
                                 "1D", file, 22, "Log.compactTo", "Removes all entries up to index", false));
         assertThat(SourceMethods.locate(home, "Log.compactTo")).contains(home.relativize(file) + ":21");
         assertThat(SourceMethods.locate(home, "Log.removeUpTo")).isEmpty();
-        assertThat(SourceMethods.locateFrame(
-                        home, "it threw an exception at io.multiraft.lab1.Log.append(Log.java:13)"))
-                .contains(home.relativize(file) + ":13");
     }
 }

@@ -4,6 +4,8 @@ package io.multiraft.grader.mutants;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.code.Place;
 import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.files.FileAccess;
@@ -74,7 +76,7 @@ public final class HintEvaluation {
     }
 
     /**
-     * The advice for a mutant. Without a hint, the components from {@code test} to {@code page} are null.
+     * The advice for a mutant. Without a hint, the components from {@code test} to {@code line} are null.
      *
      * @param rules the rules that the mutant breaks
      * @param killed whether a test has reported an expected property
@@ -100,6 +102,7 @@ public final class HintEvaluation {
             String hint,
             List<String> cites,
             WrittenPage.Marks page,
+            NamedLine line,
             List<String> gaps,
             List<String> english) {
         /** Whether the report names a rule, or two that no observation tells apart. */
@@ -137,6 +140,7 @@ public final class HintEvaluation {
                     && namesRule()
                     && !hasWrongGuess()
                     && page != WrittenPage.Marks.NOTHING
+                    && line != NamedLine.NOT_ON_PAGE
                     && !lacksEvents()
                     && english.isEmpty();
         }
@@ -179,6 +183,7 @@ public final class HintEvaluation {
     private final PatchRepository.Entry entry;
     private final PatchFile patch;
     private final CompiledLayers classes;
+    private final Map<Path, String> changedFiles;
     private boolean killed;
 
     private HintEvaluation(PatchRunner runner, PatchRepository.Entry entry) throws BadPatchException {
@@ -186,6 +191,7 @@ public final class HintEvaluation {
         this.entry = entry;
         this.patch = PatchFile.read(entry.file(), PatchFile.Kind.MUTANT);
         this.classes = runner.compile(entry, patch);
+        this.changedFiles = new PatchedReference(LabHome.path()).changedFiles(patch, entry.lab());
     }
 
     /**
@@ -279,6 +285,8 @@ public final class HintEvaluation {
                                 failed.outcome().lastRun().isEmpty()
                                         ? WrittenPage.Marks.NO_RUN
                                         : WrittenPage.Marks.NOTHING),
+                page.map(written -> NamedLine.of(placesIn(failure, home), written.timeline(), changedFiles))
+                        .orElse(NamedLine.NONE),
                 page.filter(any -> failure.schedule() == null)
                         .flatMap(written -> new ListedEvents(failure.story(), written.timeline())
                                 .gaps(finding.facts().arguments()))
@@ -286,14 +294,17 @@ public final class HintEvaluation {
                 EnglishPhrases.areUnwanted() ? english(texts(report, home, hint, page), finding) : List.of());
     }
 
+    private static List<Place> placesIn(GradeReport.Failure failure, Path home) {
+        return CodeSummary.readBeside(home.resolve(failure.picture()))
+                .map(CodeSummary::places)
+                .orElse(List.of());
+    }
+
     private static List<String> texts(GradeReport report, Path home, Hint hint, Optional<WrittenPage> page) {
         StringWriter printed = new StringWriter();
-        new TextReport(new PrintWriter(printed), home, false).print(report, 1);
+        new TextReport(new PrintWriter(printed), home, TextReport.Extent.DETAILS).print(report, 1);
         List<String> texts = new ArrayList<>(List.of(printed.toString()));
-        texts.addAll(List.of(
-                hint.question().shown(),
-                hint.rulesWithReferences(),
-                hint.check().shown()));
+        texts.addAll(List.of(hint.question().shown(), hint.explanation(List.of()).shown()));
         page.ifPresent(written -> texts.addAll(written.texts()));
         return texts;
     }
@@ -334,6 +345,7 @@ public final class HintEvaluation {
                 rules,
                 killed,
                 Fit.NO_HINT,
+                null,
                 null,
                 null,
                 null,

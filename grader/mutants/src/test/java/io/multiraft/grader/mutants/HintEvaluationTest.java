@@ -57,6 +57,7 @@ class HintEvaluationTest {
                 null,
                 List.of("1A.8"),
                 page,
+                NamedLine.NONE,
                 gaps,
                 english);
     }

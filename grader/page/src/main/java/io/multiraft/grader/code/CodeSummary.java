@@ -17,8 +17,9 @@ import java.util.Optional;
  * @param lastEvent the number of the last event that was recorded
  * @param question for a run that is stuck, a line for each wait; otherwise null
  * @param mistake the first wrong action, if the finding is only its consequence; otherwise null
+ * @param places the lines of one event that a report names, the main one first
  */
-public record CodeSummary(List<Event> events, Listing listing, long lastEvent, String question, Mistake mistake) {
+public record CodeSummary(List<Event> events, Listing listing, long lastEvent, String question, Mistake mistake, List<Place> places) {
     /** A wrong action in the event with this number. The first of the sentences is the headline. */
     public record Mistake(long event, List<String> sentences) {}
 
@@ -28,6 +29,7 @@ public record CodeSummary(List<Event> events, Listing listing, long lastEvent, S
     /** Refuses the content of a damaged file. */
     public CodeSummary {
         Objects.requireNonNull(events, "events");
+        places = Objects.requireNonNullElse(places, List.of());
     }
 
     /** The file with the summary of the run whose trace or page is {@code file}. */
@@ -48,6 +50,13 @@ public record CodeSummary(List<Event> events, Listing listing, long lastEvent, S
     /** Whether the test has no network, so that its steps are called "calls" instead of "events". */
     public boolean countsCalls() {
         return events.stream().anyMatch(event -> event.node().isEmpty());
+    }
+
+    /** The event of the {@link #places}, or else the one at which the page opens; empty if no code is recorded. */
+    public Optional<Event> mainEvent() {
+        return events.reversed().stream()
+                .filter(event -> places.isEmpty() || event.number() == places.getFirst().event())
+                .findFirst();
     }
 
     public Listing.Method methodOf(EventCode.Call call) {

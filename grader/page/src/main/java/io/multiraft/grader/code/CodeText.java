@@ -31,6 +31,19 @@ public record CodeText(CodeSummary summary) {
             event.code().notes().forEach(note -> lines.add("→ " + note.text()));
             lines.addAll(event.code().remarks());
         }
+        return printable(lines);
+    }
+
+    /** A heading, and the lines that {@code event} has executed in the methods that the page unfolds. */
+    public List<String> ownLinesOf(CodeSummary.Event event) {
+        List<String> lines = new ArrayList<>(List.of(Text.format("code.ran-these", actorOf(event))));
+        event.code().calls().stream()
+                .filter(call -> call.fold() == EventCode.Fold.OPEN)
+                .forEach(call -> addCall(call, lines));
+        return printable(lines);
+    }
+
+    private static List<String> printable(List<String> lines) {
         return lines.stream()
                 .map(line -> UntrustedText.printable(line.replace("\t", INDENTATION)))
                 .toList();

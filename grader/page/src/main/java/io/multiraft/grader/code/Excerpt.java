@@ -18,6 +18,7 @@ final class Excerpt {
 
     private static final int MAX_LINE_LENGTH = 1_000;
     private static final int MAX_CONSTANT_LINES = 3;
+    private static final int MAX_STATEMENT_LINES = 3;
 
     private final SourceOutline outline;
     private final BitSet linesWithInstructions = new BitSet();
@@ -65,6 +66,21 @@ final class Excerpt {
 
     Listing.Method listed() {
         return listed;
+    }
+
+    /** The text of the statement to which {@code line} belongs, without its indentation. Of a long one, a part. */
+    List<String> statementAt(int line) {
+        int first = line;
+        while (outline.continuesStatement(first) && line - first < MAX_STATEMENT_LINES - 1) {
+            first--;
+        }
+        int last = line;
+        while (outline.continuesStatement(last + 1) && last - first < MAX_STATEMENT_LINES - 1) {
+            last++;
+        }
+        return listed.source().subMap(first, true, last, true).values().stream()
+                .map(String::strip)
+                .toList();
     }
 
     /** Whether the method has no code in the source, like the accessor of a record. */

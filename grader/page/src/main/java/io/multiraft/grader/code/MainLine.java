@@ -5,7 +5,6 @@ import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.Recording.CallLine;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -54,15 +53,15 @@ public record MainLine(RecordedCode code, MethodSources sources, int bucket) {
                         .findFirst());
     }
 
-    private boolean isCaught(MethodCall call) {
-        return withCallers(call).stream()
+    boolean isCaught(MethodCall call) {
+        return code.withCallers(call).stream()
                 .takeWhile(caller -> !sources.isOfLowerLayer(caller))
                 .anyMatch(caller -> caller.exceptionLine() == 0);
     }
 
     /** For a line of given code, the student's line that has led to it. */
     private Optional<CallLine> inOwnCode(CallLine line) {
-        List<MethodCall> chain = withCallers(line.call());
+        List<MethodCall> chain = code.withCallers(line.call());
         for (int i = 0; i < chain.size(); i++) {
             if (sources.isDecision(chain.get(i))) {
                 return i == 0
@@ -74,21 +73,10 @@ public record MainLine(RecordedCode code, MethodSources sources, int bucket) {
         return Optional.empty();
     }
 
-    private static Optional<CallLine> lineThatCalls(MethodCall call, Set<String> methods) {
+    static Optional<CallLine> lineThatCalls(MethodCall call, Set<String> methods) {
         return call.blocks().stream()
                 .filter(block -> !Collections.disjoint(block.content().methods(), methods))
                 .findFirst()
                 .map(block -> new CallLine(call, block.line()));
-    }
-
-    /** {@code call} and its callers, the innermost first. */
-    private List<MethodCall> withCallers(MethodCall call) {
-        List<MethodCall> chain = new ArrayList<>(List.of(call));
-        for (int i = code.calls().indexOf(call) - 1; i >= 0; i--) {
-            if (code.calls().get(i).depth() < chain.getLast().depth()) {
-                chain.add(code.calls().get(i));
-            }
-        }
-        return chain;
     }
 }

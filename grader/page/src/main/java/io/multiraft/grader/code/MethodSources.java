@@ -6,8 +6,11 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.ProbedMethod;
+import io.multiraft.grader.probe.Recording;
+import io.multiraft.grader.text.Text;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /** What the source says about the methods of a run. */
 public final class MethodSources {
@@ -29,6 +32,19 @@ public final class MethodSources {
         return excerpts.computeIfAbsent(
                 method.id(),
                 id -> new Excerpt(method, OUTLINES.getUnchecked(method.source().text()), given));
+    }
+
+    /** Describes {@code line}. {@code sentence} gets its file and number, as in {@code RaftNode.java:12}. */
+    public Place placeOf(long event, Recording.CallLine line, Function<String, Text> sentence) {
+        Excerpt excerpt = excerptOf(line.call().method());
+        Listing.Method method = excerpt.listed();
+        return new Place(
+                event,
+                sentence.apply(method.place(line.line())).shown(),
+                method.name(),
+                method.path(),
+                line.line(),
+                excerpt.statementAt(line.line()));
     }
 
     public boolean isOfLowerLayer(MethodCall call) {

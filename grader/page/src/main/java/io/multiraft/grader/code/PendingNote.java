@@ -11,14 +11,19 @@ import java.util.function.Supplier;
  * A {@link EventCode.Note} whose words are chosen only if its event gets on the page.
  *
  * @param place null if no recorded line has caused it
- * @param payload the message that the line has sent; otherwise null
+ * @param value the bytes of the message that the line has sent, or what it has assigned to a field; otherwise null
  */
 public record PendingNote(
-        Recording.CallLine place, EventCode.Kind kind, Supplier<String> words, String field, ByteString payload) {
+        Recording.CallLine place, EventCode.Kind kind, Supplier<String> words, String field, Object value) {
     private static final int MAX_LENGTH = 300;
 
     public PendingNote(Recording.CallLine place, EventCode.Kind kind, Supplier<String> words, String field) {
         this(place, kind, words, field, null);
+    }
+
+    /** The message that the line has sent; otherwise null. */
+    public ByteString payload() {
+        return kind == EventCode.Kind.MESSAGE ? (ByteString) value : null;
     }
 
     /** Whether the call is about {@code bucket}, or has changed the element of a collection with this number. */

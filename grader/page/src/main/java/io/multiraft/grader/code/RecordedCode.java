@@ -2,6 +2,7 @@
 package io.multiraft.grader.code;
 
 import io.multiraft.grader.probe.MethodCall;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -28,6 +29,17 @@ public record RecordedCode(List<MethodCall> calls, List<PendingNote> notes, List
             end++;
         }
         return calls.subList(first, end);
+    }
+
+    /** {@code call} and its callers, the innermost first. */
+    public List<MethodCall> withCallers(MethodCall call) {
+        List<MethodCall> chain = new ArrayList<>(List.of(call));
+        for (int i = calls.indexOf(call) - 1; i >= 0; i--) {
+            if (calls.get(i).depth() < chain.getLast().depth()) {
+                chain.add(calls.get(i));
+            }
+        }
+        return chain;
     }
 
     /** Whether {@code call} has sent, written or changed something, itself or through other calls. */

@@ -98,6 +98,17 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
                 : this;
     }
 
+    /** Marks the event of the {@code places}, and lets the panel scroll to them. */
+    Explanation at(List<PlaceFinder.Found> places) {
+        if (places.isEmpty()) {
+            return this;
+        }
+        int event = places.getFirst().event();
+        Map<Integer, List<CallLine>> lines = new HashMap<>(mainLines);
+        lines.put(event, places.stream().map(PlaceFinder.Found::line).toList());
+        return new Explanation(timeline, lines, round).alsoMarking(List.of(event));
+    }
+
     private Timeline.Story story() {
         return timeline.story() != null
                 ? timeline.story()

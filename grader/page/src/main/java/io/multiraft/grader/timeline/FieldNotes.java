@@ -91,19 +91,16 @@ final class FieldNotes {
         if (value == null) {
             // a row also vanishes with the object around it, or among the hidden elements of a long collection
             if (last != null && last.assignedRow == null && after.showsAllElements(collectionOf(row))) {
-                addNote(last.change.place(), () -> Text.format("code.removed", name), row);
+                addNote(last.change, () -> Text.format("code.removed", name), row);
             }
         } else if (last == null) {
             if (old != null) {
-                addNote(null, () -> name + ": " + difference(old, value), row);
+                notes.add(new PendingNote(null, EventCode.Kind.FIELD, () -> name + ": " + difference(old, value), row));
             }
         } else if (old != null && causes.stream().allMatch(FieldNotes::assignsPartOfRow)) {
             causes.forEach(cause -> addAssignment(name + "." + cause.change.field(), cause.change, row));
         } else {
-            addNote(
-                    last.change.place(),
-                    () -> old == null ? name + " = " + value : name + ": " + difference(old, value),
-                    row);
+            addNote(last.change, () -> old == null ? name + " = " + value : name + ": " + difference(old, value), row);
         }
     }
 
@@ -159,14 +156,15 @@ final class FieldNotes {
 
     private void addAssignment(String name, ObjectChange change, String row) {
         String value = valueOf(change);
-        addNote(change.place(), () -> name + " = " + value, row);
+        addNote(change, () -> name + " = " + value, row);
     }
 
     private static String valueOf(ObjectChange change) {
         return LibraryValues.text(LibraryValues.unwrap(change.value())).orElse(Variables.MORE);
     }
 
-    private void addNote(Recording.CallLine place, Supplier<String> words, String row) {
-        notes.add(new PendingNote(place, EventCode.Kind.FIELD, words, row));
+    private void addNote(ObjectChange change, Supplier<String> words, String row) {
+        Object assigned = change.field() == null ? null : change.value();
+        notes.add(new PendingNote(change.place(), EventCode.Kind.FIELD, words, row, assigned));
     }
 }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.code.Place;
 import io.multiraft.grader.timeline.Timeline.Event;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,7 +48,7 @@ final class MarkedCode {
         return List.copyOf(found);
     }
 
-    static CodeSummary summaryOf(Timeline timeline, long number) {
+    static CodeSummary summaryOf(Timeline timeline, long number, List<Place> places) {
         List<CodeSummary.Event> events = new ArrayList<>();
         for (Event event : eventsOf(timeline, number)) {
             if (event.code != null) {
@@ -63,6 +64,7 @@ final class MarkedCode {
                 timeline.listing(),
                 lastEvent,
                 timeline.story() == null ? null : timeline.story().question(),
-                timeline.story() == null ? null : timeline.story().mistake());
+                timeline.story() == null ? null : timeline.story().mistake(),
+                places);
     }
 }

@@ -75,6 +75,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     private Optional<Diagnosis> diagnosis = Optional.empty();
     private Optional<CallAnalyzer.Cause> causeAmongCalls = Optional.empty();
     private Optional<Mistake> mistake = Optional.empty();
+    private List<PlaceFinder.Found> places = List.of();
 
     /** Whether the test has last called the code directly, and not in a simulation. */
     private boolean isDirect = true;
@@ -379,7 +380,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         Explanation focused = finding.filter(found -> mistake.isEmpty())
                 .flatMap(found -> checked.map(task -> general.followedBy(task, run, found)))
                 .orElse(general);
-        return code.finish(run, focused.alsoMarking(reportedEvents));
+        places = finding.map(found -> new PlaceFinder(run, general, found.cause(mistake)).find(diagnosis))
+                .orElse(List.of());
+        return code.finish(run, focused.alsoMarking(reportedEvents).at(places));
     }
 
     /** The finished {@code timeline} for a page that shows no code. */
@@ -403,6 +406,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
 
     /** The code of the events that were asked for, in the result of {@link #withCode}. */
     public CodeSummary summaryOf(Timeline timeline) {
-        return MarkedCode.summaryOf(timeline, codeEvent);
+        return MarkedCode.summaryOf(
+                timeline,
+                codeEvent,
+                places.stream().map(PlaceFinder.Found::place).toList());
     }
 }

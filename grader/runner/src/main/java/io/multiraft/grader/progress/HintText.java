@@ -1,73 +1,103 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.progress;
 
-import io.multiraft.grader.check.Property;
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.code.CodeText;
 import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.load.SourceMethods;
-import io.multiraft.grader.load.UnusedClasses;
+import io.multiraft.grader.report.Paragraphs;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.IntFunction;
 
 /**
- * A hint as students see it, with a place in their own code.
+ * A hint as students see it. They read its levels one after the other, and none repeats the report.
  *
- * @param topic what the hint is about; its English words identify the hint
- * @param levels the levels in the reader's language, which students read one after the other
- * @param place the method that belongs to the broken rule or begins the step, in the form {@code FILE:LINE}; empty if
- *     none is known
+ * @param id differs for different hints, and for different tests
+ * @param topic what the hint is about
+ * @param paragraphs the first levels, in the reader's language
+ * @param lines the last level: a heading, and the student's lines that the wrong event has executed; empty without one
  */
-public record HintText(Text topic, List<String> levels, Optional<String> place) {
+public record HintText(String id, Text topic, List<String> paragraphs, List<String> lines) {
+    private static final int MAX_LINES = 60;
+
     /**
-     * The hint for a failed test.
-     * @param code the repository that has the tested code; usually {@code home}
+     * The hint for a failure of {@code test} in {@code step}.
+     *
+     * @param reported the rules that the report has quoted
      * @param aboutBook what the book does differently, if its code can lead to such a failure
+     * @param code that of the failed run, if it was recorded
      */
     public static HintText forFailure(
-            Path home, Path code, Hint hint, Optional<Text> aboutBook, String test, Text title, Property property) {
-        Text rule = Text.sentences(
-                Text.verbatim(hint.rulesWithReferences()),
-                aboutBook.map(note -> Text.of("tasks.if-from-book", note)).orElse(Text.EMPTY));
-        UnusedClasses unused = new UnusedClasses(home, code);
-        List<String> methods = hint.methodsFor(test).stream()
-                .filter(method -> !unused.contains(method.substring(0, method.indexOf('.'))))
-                .toList();
+            Hint hint,
+            List<String> reported,
+            Optional<Hint> aboutBook,
+            String step,
+            String test,
+            Optional<CodeSummary> code) {
+        Text advice = Text.sentences(
+                hint.explanation(reported),
+                aboutBook
+                        .filter(note -> !note.isExact()) // the report has the others
+                        .map(note -> Text.of("tasks.if-from-book", note.note()))
+                        .orElse(Text.EMPTY));
         return new HintText(
-                Text.of("report.failure-topic", title, property),
-                levels(hint, rule, pointer("report.look-at", code, methods)),
-                hint.methodOfRule(test)
-                        .filter(methods::contains)
-                        .flatMap(method -> SourceMethods.locate(code, method)));
+                test + " " + hint.id(),
+                Text.of("report.failure-topic", step),
+                List.of(hint.question().shown(), advice.shown()),
+                code.map(HintText::executedLines).orElse(List.of()));
+    }
+
+    private static List<String> executedLines(CodeSummary code) {
+        Optional<CodeSummary.Event> event = code.mainEvent();
+        List<String> lines = event.map(new CodeText(code)::ownLinesOf).orElse(List.of());
+        if (lines.size() <= MAX_LINES) {
+            return lines.size() > 1 ? lines : List.of();
+        }
+        List<String> first = new ArrayList<>(lines.subList(0, MAX_LINES));
+        first.add(Text.format("report.more-lines", event.orElseThrow().number()));
+        return first;
     }
 
     /** The hint that explains how to begin a step. */
     public static HintText forStep(Path home, String step) {
         Hint hint = Hints.forStep(step);
-        Optional<String> unwritten = hint.method()
+        Text beginWith = hint.method()
                 .filter(method -> SourceMethods.unwrittenMethods(home).stream()
-                        .anyMatch(gap -> gap.name().equals(method) && gap.step().equals(step)));
-        Text beginWith = pointer("report.begin-with", home, unwritten.stream().toList());
-        return new HintText(
-                Text.of("report.step-topic", step),
-                levels(hint, Text.verbatim(hint.rulesWithReferences()), beginWith),
-                unwritten.flatMap(method -> SourceMethods.locate(home, method)));
-    }
-
-    private static List<String> levels(Hint hint, Text rule, Text pointer) {
-        return Stream.of(hint.question(), rule, Text.sentences(hint.check(), pointer))
-                .map(Text::shown)
-                .toList();
-    }
-
-    /** The sentence {@code key} about those of the {@code methods} that the student has; empty if there are none. */
-    private static Text pointer(String key, Path home, List<String> methods) {
-        List<Text> found = methods.stream()
-                .flatMap(method -> SourceMethods.locate(home, method).stream()
+                        .anyMatch(gap -> gap.name().equals(method) && gap.step().equals(step)))
+                .flatMap(method -> SourceMethods.locate(home, method)
                         .map(place -> Text.of("code.method-at", method, place.replaceFirst(".*[/\\\\]", ""))))
-                .toList();
-        return found.isEmpty() ? Text.EMPTY : Text.of(key, Text.list(found));
+                .map(method -> Text.of("report.begin-with", method))
+                .orElse(Text.EMPTY);
+        return new HintText(
+                step,
+                Text.of("report.step-topic", step),
+                List.of(
+                        hint.question().shown(),
+                        Text.sentences(hint.reason(List.of()), hint.references(List.of()))
+                                .shown(),
+                        Text.sentences(hint.check(), beginWith).shown()),
+                List.of());
+    }
+
+    /** The number of levels. */
+    public int levels() {
+        return paragraphs.size() + (lines.isEmpty() ? 0 : 1);
+    }
+
+    /** Prints the first {@code count} levels. {@code label} gets the number of each. */
+    public void print(Paragraphs out, int count, IntFunction<String> label) {
+        for (int level = 1; level <= Math.min(count, levels()); level++) {
+            if (level <= paragraphs.size()) {
+                out.print(label.apply(level), paragraphs.get(level - 1));
+            } else {
+                out.print(label.apply(level), lines.getFirst());
+                lines.subList(1, lines.size()).forEach(line -> out.out().println("    " + line));
+            }
+        }
     }
 }

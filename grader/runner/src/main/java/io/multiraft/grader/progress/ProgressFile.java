@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.Hint;
@@ -17,14 +18,14 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.GraderVersion;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.PrimaryFailure;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TaskProgress;
-import io.multiraft.grader.report.TestTitles;
+import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
@@ -290,52 +291,28 @@ public final class ProgressFile {
         return Optional.ofNullable(content.results().get(test.name()))
                 .filter(result -> result.property() != null)
                 .map(result -> hint(
-                        home,
-                        result.hint(),
-                        result.rules(),
-                        /* book= */ null,
-                        result.property(),
-                        test.step(),
-                        test.name(),
-                        test.title()));
+                        result.hint(), result.rules(), /* book= */ null, result.property(), test.step(), test.name()));
     }
 
     /** The hint for a failure that has violated a property. */
     public HintText hintFor(LastFailure failure) {
-        Layer layer = Layer.firstOf(LabStep.named(failure.step()).lab());
-        String code = failure.implementation() == null
-                ? OWN_CODE
-                : failure.implementation().of(layer);
         return hint(
-                code.equals(OWN_CODE) || code.equals("reference")
-                        ? home
-                        : Path.of(code).toAbsolutePath().normalize(),
-                failure.hint(),
-                failure.rules(),
-                failure.book(),
-                failure.property(),
-                failure.step(),
-                failure.test(),
-                failure.title());
+                failure.hint(), failure.rules(), failure.book(), failure.property(), failure.step(), failure.test());
     }
 
     /** If this release has no hint with the stored {@code id}, chooses one by the property alone. */
-    private HintText hint(
-            Path code,
-            String id,
-            List<String> rules,
-            String book,
-            Property property,
-            String step,
-            String test,
-            String title) {
+    private HintText hint(String id, List<String> rules, String book, Property property, String step, String test) {
         Hint hint = Hints.withId(id).orElseGet(() -> Hints.forFinding(new Finding(property, Text.EMPTY), step, test));
-        Optional<Text> aboutBook = Hints.notesAboutBook(LabStep.named(step).lab())
+        Optional<Hint> aboutBook = Hints.notesAboutBook(LabStep.named(step).lab())
                 .filter(note -> note.id().equals(book))
-                .findFirst()
-                .map(Hint::note);
+                .findFirst();
         return HintText.forFailure(
-                home, code, hint.about(rules), aboutBook, test, TestTitles.of(test, title), property);
+                hint.about(rules),
+                Purpose.of(home).namesPlaces() ? rules : List.of(),
+                aboutBook,
+                step,
+                test,
+                FailurePages.of(home).latest(test + "-").flatMap(CodeSummary::readBeside));
     }
 
     /** The last results of all steps of the course; {@code tests} are all graded tests. */

@@ -10,47 +10,40 @@ import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.Stubs;
 import io.multiraft.grader.text.Text;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Connects a failure of {@code test} with tasks. It names a task only on evidence, and never as a guess.
+ * Connects a failure of {@code test} with a task. It names one only on evidence, and never as a guess.
  *
- * @param current the first task of the step whose check has not passed
+ * @param rules those of which the code has broken at least one
  */
-public record FailureOrigin(LabStep step, String test, Optional<LabTask> current) {
-    /**
-     * The task whose check has failed, or else the one that states the only broken rule. It is never another one than
-     * the {@code current} task, at which the student stays.
-     */
-    Optional<LabTask> task(List<Rule> rules) {
-        return LabTask.checkedBy(test)
-                .or(() -> neededTasks()
-                        .filter(task -> rules.size() == 1 && rules.get(0).task().equals(Optional.of(task)))
-                        .findFirst())
-                .filter(task -> current.map(task::equals).orElse(true));
-    }
-
-    /** The section to read: that of the first of the {@code rules} of a step, or else that of the failed check. */
-    Optional<String> handout(List<Rule> rules) {
+record FailureOrigin(LabStep step, String test, List<Rule> rules) {
+    /** The rule that says where to read: one of the checked task, or else the first one of any step. */
+    private Optional<Rule> mainRule() {
+        Optional<LabTask> checked = LabTask.checkedBy(test);
         return rules.stream()
                 .filter(rule -> !rule.isGeneral())
-                .map(Rule::section)
-                .findFirst()
-                .or(() -> task(rules).map(LabTask::handout));
+                .min(Comparator.comparing(rule -> checked.isEmpty() || !rule.task().equals(checked)));
     }
 
-    /** Names that {@link #task}. */
-    Optional<Text> describeTask(List<Rule> rules) {
-        return task(rules)
-                .map(task -> LabTask.isCheck(test)
-                        ? Text.of("tasks.checked", task.heading())
-                        : Text.of(
-                                "tasks.states-rule",
-                                task.step().name(),
-                                task.heading(),
-                                rules.get(0).id()));
+    /** The task that states the rule. A general rule has none, so the task whose check has failed takes its place. */
+    private Optional<LabTask> task() {
+        return mainRule().map(Rule::task).orElseGet(() -> LabTask.checkedBy(test));
+    }
+
+    /** Names the {@link #task} with its step, or else only the step. */
+    Text subject() {
+        return task().map(task -> Text.of("tasks.of-step", task.step().name(), task.heading()))
+                .orElseGet(() -> Text.of(
+                        "tasks.step", mainRule().flatMap(Rule::step).orElse(step).name()));
+    }
+
+    /** The section to read. */
+    Optional<String> handout() {
+        return mainRule().map(Rule::section).or(() -> task().map(LabTask::handout));
     }
 
     /**
@@ -58,7 +51,7 @@ public record FailureOrigin(LabStep step, String test, Optional<LabTask> current
      *
      * @param code that of the failed run
      */
-    public Optional<Text> describeGap(Finding finding, Optional<CodeSummary> code, List<UnwrittenMethod> open) {
+    Optional<Text> describeGap(Finding finding, Optional<CodeSummary> code, List<UnwrittenMethod> open) {
         List<String> ran = code.filter(any -> TaskProgress.canBeCausedByStub(finding)).stream()
                 .flatMap(summary -> summary.listing().methods().stream())
                 .map(Listing.Method::name)

@@ -9,8 +9,12 @@ import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Says what went wrong in a run: a short headline, and then each further fact on its own line. */
 public final class FailureText {
@@ -64,29 +68,16 @@ public final class FailureText {
         return Columns.shortened(summary, maxColumns);
     }
 
-    /** Prints the first wrong action of the run, and then the {@code facts} of the finding. */
-    public static void print(
-            Paragraphs paragraphs, Text facts, Optional<Mistake> mistake, Optional<CodeSummary> recording) {
-        mistake.ifPresent(first -> {
-            paragraphs.printAll(
-                    Text.format("report.label-mistake"),
-                    first.facts().shownSentences().stream()
-                            .map(UntrustedText::printable)
-                            .toList());
-            if (first.event() > 0) { // all steps of a test before its first message or timer have the number 0
-                paragraphs.print(
-                        "",
-                        recording.filter(CodeSummary::countsCalls).isPresent()
-                                ? Text.format("report.mistake-in-call", first.event())
-                                : Text.format("report.mistake-in-event", first.event()));
-            }
-        });
-        paragraphs.printAll(
-                Text.format(mistake.isPresent() ? "page.ui.label-later" : "report.label-details"), lines(facts));
+    /** Prints the first wrong action of the run, then the {@code facts} of the finding, and then what is stuck. */
+    static void print(Paragraphs paragraphs, Text facts, Optional<Mistake> mistake, Optional<CodeSummary> recording) {
+        Set<String> printed = new HashSet<>();
+        BiConsumer<String, Stream<String>> printNew = (label, sentences) -> paragraphs.printAll(
+                Text.format(label),
+                sentences.map(UntrustedText::printable).filter(printed::add).toList());
+        mistake.ifPresent(first -> printNew.accept("report.label-what", first.facts().shownSentences().stream()));
+        printNew.accept(mistake.isPresent() ? "page.ui.label-later" : "report.label-what", lines(facts).stream());
         recording
                 .map(CodeSummary::question)
-                .ifPresent(question -> paragraphs.printAll(
-                        Text.format("page.ui.label-stuck"),
-                        question.lines().map(UntrustedText::printable).toList()));
+                .ifPresent(question -> printNew.accept("page.ui.label-stuck", question.lines()));
     }
 }

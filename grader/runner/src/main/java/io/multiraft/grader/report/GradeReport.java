@@ -142,7 +142,8 @@ public record GradeReport(
             costs = Objects.requireNonNullElse(costs, List.of());
         }
 
-        boolean hasGaps() {
+        /** Whether a method of this step is still to be written. */
+        public boolean hasGaps() {
             return !unwrittenMethods.isEmpty();
         }
 

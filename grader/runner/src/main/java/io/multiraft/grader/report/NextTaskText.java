@@ -64,16 +64,23 @@ final class NextTaskText {
                         Text.format("tasks.part-of-check", partlyChecked.get().command()));
             }
         }
-        // after a failure, a TODO comment that is merely left over would look like its cause
-        boolean hasFailed = progress.firstUnfinished()
-                .filter(task -> progress.statusOf(task) == Status.FAILED)
-                .isPresent();
-        List<UnwrittenMethod> gaps = step.unwrittenMethods().stream()
-                .filter(gap -> !hasFailed || FailureOrigin.isStillToWrite(gap))
-                .toList();
+        Optional<LabTask> failed = progress.firstUnfinished().filter(task -> progress.statusOf(task) == Status.FAILED);
+        if (failed.isPresent()) {
+            return stillToWrite(failed.get().gapsAmong(step.unwrittenMethods()));
+        }
         return progress.current()
-                .map(task -> describe(task, gaps))
+                .map(task -> describe(task, step.unwrittenMethods()))
                 .orElseGet(() -> List.of(Text.format("tasks.last-done", step.step())));
+    }
+
+    /** The failure says the rest. A TODO comment that is merely left over would look like its cause. */
+    private static List<String> stillToWrite(List<UnwrittenMethod> gaps) {
+        List<String> lines = new ArrayList<>(
+                table(gaps.stream().filter(FailureOrigin::isStillToWrite).toList()));
+        if (!lines.isEmpty()) {
+            lines.addFirst(Text.format("report.methods-to-write"));
+        }
+        return lines;
     }
 
     private static List<String> describe(LabTask task, List<UnwrittenMethod> gaps) {

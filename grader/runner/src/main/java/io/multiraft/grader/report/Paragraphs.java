@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.text.Columns;
-import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.util.List;
 
 /** Prints paragraphs with a label at their left, wrapped to {@code width} columns. */
 public record Paragraphs(PrintWriter out, int width) {
     private static final int LABEL_WIDTH = 12;
+    private static final int CODE_INDENT = 2;
 
     /** Prints a paragraph; nothing if {@code text} is null. */
     public void print(String label, String text) {
@@ -29,15 +28,19 @@ public record Paragraphs(PrintWriter out, int width) {
         }
     }
 
+    /** Prints lines of code below a paragraph. Each keeps its own indentation. */
+    public void printCode(List<String> lines) {
+        for (String line : lines) {
+            String indent = " ".repeat(LABEL_WIDTH + CODE_INDENT + line.length() - line.stripLeading().length());
+            Columns.wrapped(line.strip(), Math.max(width / 3, width - indent.length()))
+                    .forEach(part -> out.println(indent + part));
+        }
+    }
+
     /** Prints a paragraph for each of the {@code texts}. Only the first one has the label. */
     public void printAll(String label, List<String> texts) {
         for (int i = 0; i < texts.size(); i++) {
             print(i == 0 ? label : "", texts.get(i));
         }
-    }
-
-    /** Names a violated property and says what it means. */
-    public void printViolated(Property property) {
-        print(Text.format("report.label-violated"), Text.format("report.property", property, property.meaning()));
     }
 }

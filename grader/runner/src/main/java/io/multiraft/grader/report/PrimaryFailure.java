@@ -63,7 +63,8 @@ public final class PrimaryFailure {
                 failed.stream().filter(test -> test.step().equals(first.step())).toList());
     }
 
-    private static boolean costsPoints(GradeReport report, String step) {
+    /** Whether a test of {@code step} that has points has not passed. */
+    public static boolean costsPoints(GradeReport report, String step) {
         return report.allTests()
                 .anyMatch(test -> step.equals(test.step()) && test.points() > 0 && test.status() != Status.PASSED);
     }
@@ -83,7 +84,8 @@ public final class PrimaryFailure {
         return test.failure().wasSkipped() ? NO_TASK : taskOf(test.name());
     }
 
-    private static int taskOf(String test) {
+    /** The number of the task that {@code test} checks; higher than all of these if it checks none. */
+    public static int taskOf(String test) {
         return LabTask.checkedBy(test).map(LabTask::number).orElse(NO_TASK);
     }
 

@@ -1,22 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multimaps;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * Executes a {@link GradingRequest} in three stages. The {@link TestPlanner} decides on which classes each test runs, the
  * {@link Scheduler} runs the tests, and the {@link Reporter} describes their outcomes. After a failure, more tests may be
- * planned and run before the report: the checks of tasks, and repetitions on the reference's lower layers.
+ * planned and run: the checks of tasks, and repetitions on the reference's lower layers. The steps are graded one after
+ * the other, and the failure to fix first is reported as soon as no test can take its place.
  */
 public final class Grading {
     /**
@@ -39,18 +43,28 @@ public final class Grading {
     }
 
     private final GradingRequest request;
+    private final GradingProgress progress;
     private final TestPlanner planner;
     private final Scheduler scheduler;
     private final Workers workers;
-    private final Map<TestCase, Tally> tallies = new LinkedHashMap<>();
+    private final ReferenceFallback fallback;
+    private final Reporter reporter;
+    private final List<Tally> tallies = new ArrayList<>();
+    private final Map<TestCase, Tally> addedChecks = new HashMap<>();
+    private final List<ReferenceFallback.Result> replaced = new ArrayList<>();
     private final Map<TestCase, ImplementationChoice> changedCode = new HashMap<>();
-    private final List<Text> notes = new ArrayList<>();
+    private boolean awaitsFirstFailure;
 
     private Grading(GradingRequest request, GradingProgress progress, Workers workers) {
         this.request = request;
+        this.progress = progress;
         this.planner = new TestPlanner(request, progress);
         this.scheduler = new Scheduler(request, progress);
         this.workers = workers;
+        this.fallback = new ReferenceFallback(
+                planner, request.seeds(), (tests, seeds) -> scheduler.runAgain(tests, seeds, workers));
+        this.reporter = new Reporter(request, planner.compiler(), workers, changedCode);
+        this.awaitsFirstFailure = request.detail() != GradingRequest.Detail.VERDICT;
     }
 
     /**
@@ -67,19 +81,17 @@ public final class Grading {
 
     private Result grade() {
         List<PlannedTest> plan = planner.plan(request.selection().tests());
-        scheduler.run(plan, request.seeds(), workers).forEach(this::record);
-        if (request.purpose().runsChecks()) {
-            completeChecks();
+        List<List<PlannedTest>> steps = List.copyOf(
+                Multimaps.asMap(Multimaps.index(plan, planned -> planned.test().step()))
+                        .values());
+        for (int i = 0; i < steps.size(); i++) {
+            gradeStep(steps.get(i), /* isLast= */ i == steps.size() - 1);
         }
-        TaskChecks.classifySteps(tallies.values(), planner.namedTasks(), planner.compiler());
-        if (request.purpose().fallsBackOnReference()) {
-            fallBackOnReference();
-        }
+        reporter.analyseOthers(tallies);
+        List<Text> notes = new ArrayList<>(fallback.notes(replaced, request.codeOfReader()));
         notes.addAll(planner.notes());
-        GradeReport report =
-                new Reporter(request, planner.compiler(), workers).report(tallies.values(), notes, changedCode);
         return new Result(
-                report,
+                reporter.report(tallies, notes),
                 changedCode.entrySet().stream()
                         .collect(Collectors.toMap(each -> each.getKey().name(), Map.Entry::getValue)),
                 plan.stream()
@@ -88,38 +100,82 @@ public final class Grading {
                 planner.brokenLabs());
     }
 
-    private void record(Tally tally) {
-        tallies.put(tally.test(), tally);
-    }
-
-    /** Adds the results of checks to each whole step that does not pass. */
-    private void completeChecks() {
-        for (List<Tally> ofStep :
-                GradeReportBuilder.groups(tallies.values(), TestCase::step).toList()) {
-            if (request.selection().wholeSteps().contains(ofStep.get(0).test().step())
-                    && !ofStep.stream().allMatch(tally -> tally.lastOutcome().hasPassed())) {
-                TaskChecks.complete(ofStep, planner.catalogue(), this::runAlone).forEach(this::record);
-            }
+    private void gradeStep(List<PlannedTest> tests, boolean isLast) {
+        FirstFailureSearch search = new FirstFailureSearch(tests, scheduler, request.seeds(), workers);
+        if (awaitsFirstFailure) {
+            search.run(known -> reporter.report(classified(known), List.of()))
+                    .filter(test -> isLast || test.points() > 0)
+                    .ifPresent(test -> reportUnlessReplaced(test, classified(search.known())));
+        }
+        List<Tally> ofStep = classified(search.finish());
+        if (request.purpose().fallsBackOnReference()) {
+            fallback.prepare(ofStep);
+        }
+        List<Tally> counting = ofStep.stream().map(tally -> counting(tally, ofStep)).toList();
+        tallies.addAll(counting);
+        if (awaitsFirstFailure) {
+            GradeReport soFar = reporter.report(tallies, List.of());
+            PrimaryFailure.of(soFar)
+                    .filter(test -> isLast || PrimaryFailure.costsPoints(soFar, test.step()))
+                    .ifPresent(test -> reportFirst(test, tallies));
+        }
+        if (planner.brokenLabs().isEmpty()) { // otherwise, there may be an error instead of a report
+            progress.finishedStep(reporter.report(counting, planner.notes()));
         }
     }
 
-    private Tally runAlone(TestCase test) {
-        return scheduler
+    /** Copies of the tallies of one step, with the checks that a failure requires, and with their final statuses. */
+    private List<Tally> classified(List<Tally> ofStep) {
+        List<Tally> all = new ArrayList<>(ofStep);
+        if (request.purpose().runsChecks()
+                && request.selection().wholeSteps().contains(ofStep.getFirst().test().step())
+                && !ofStep.stream().allMatch(tally -> tally.lastOutcome().hasPassed())) {
+            all.addAll(TaskChecks.complete(ofStep, planner.catalogue(), this::runCheck));
+        }
+        all.replaceAll(Tally::copy);
+        TaskChecks.classifySteps(all, planner.namedTasks(), planner.compiler());
+        return all;
+    }
+
+    private Tally runCheck(TestCase test) {
+        return addedChecks.computeIfAbsent(test, any -> scheduler
                 .run(List.of(planner.plan(test)), request.seeds(), workers)
-                .get(0);
+                .getFirst());
     }
 
-    private void fallBackOnReference() {
-        ReferenceFallback fallback = new ReferenceFallback(
-                planner, request.seeds(), (tests, seeds) -> scheduler.runAgain(tests, seeds, workers));
-        List<ReferenceFallback.Result> results = fallback.applyTo(tallies.values());
-        notes.addAll(fallback.notes(results, request.codeOfReader()));
-        for (ReferenceFallback.Result result : results) {
-            List<Layer> replaced =
-                    new ArrayList<>(planner.replaceableLayers(result.own().planned()));
-            replaced.removeAll(planner.replaceableLayers(result.counting().planned()));
-            changedCode.put(result.own().test(), request.code().withReferenceFor(replaced));
-            record(result.counting());
+    private void reportUnlessReplaced(GradeReport.Test first, List<Tally> ofStep) {
+        if (replacementOf(tallyOf(first, ofStep), ofStep).isEmpty()) {
+            reportFirst(first, ofStep);
         }
+    }
+
+    private void reportFirst(GradeReport.Test first, List<Tally> among) {
+        Tally failed = tallyOf(first, among);
+        awaitsFirstFailure = false;
+        reporter.analyseFirst(failed);
+        progress.foundFirstFailure(
+                reporter.report(List.of(failed), planner.notes()),
+                changedCode.getOrDefault(failed.test(), request.code()));
+    }
+
+    private static Tally tallyOf(GradeReport.Test result, List<Tally> among) {
+        return Iterables.find(among, tally -> tally.test().name().equals(result.name()));
+    }
+
+    private Optional<ReferenceFallback.Result> replacementOf(Tally tally, List<Tally> ofStep) {
+        return request.purpose().fallsBackOnReference() ? fallback.applyTo(tally, ofStep) : Optional.empty();
+    }
+
+    /** The result that counts: {@code own}, or that of a repetition on the reference's lower layers. */
+    private Tally counting(Tally own, List<Tally> ofStep) {
+        Optional<ReferenceFallback.Result> result = replacementOf(own, ofStep);
+        if (result.isEmpty()) {
+            return own;
+        }
+        List<Layer> layers = new ArrayList<>(planner.replaceableLayers(own.planned()));
+        layers.removeAll(planner.replaceableLayers(result.get().counting().planned()));
+        changedCode.put(own.test(), request.code().withReferenceFor(layers));
+        replaced.add(result.get());
+        return result.get().counting();
     }
 }

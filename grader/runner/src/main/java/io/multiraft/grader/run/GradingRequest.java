@@ -40,8 +40,17 @@ public record GradingRequest(
         /** The failure that should be fixed first also gets its first wrong action. This takes one more run. */
         FIRST_MISTAKE,
 
-        /** Each failure is shrunk, and gets a trace, a page and its faulty layer. */
-        FULL
+        /**
+         * The failure that should be fixed first is shrunk, and gets a trace, a page and its faulty layer. The others get
+         * these when their page is asked for.
+         */
+        FIRST_FAILURE,
+        /** Each failure is analysed at once. */
+        FULL;
+
+        boolean writesPages() {
+            return this == FIRST_FAILURE || this == FULL;
+        }
     }
 
     /** Asks for the verdicts on {@code selection}, with the seed that students use, all processors and no isolation. */
@@ -109,7 +118,12 @@ public record GradingRequest(
      * as {@code mine}. A report with pages stays with the person who has graded it.
      */
     ImplementationChoice codeOfReader() {
-        return purpose == Purpose.SUBMISSION && detail != Detail.FULL ? ImplementationChoice.all("mine") : code;
+        return purpose == Purpose.SUBMISSION && !detail.writesPages() ? ImplementationChoice.all("mine") : code;
+    }
+
+    /** The {@link #pages}, unless this grading leaves them as they are. */
+    Optional<FailurePages> pagesIfWritten() {
+        return Optional.of(pages).filter(any -> detail.writesPages());
     }
 
     /** A compiler for the code under test, which is isolated if the grading is. */

@@ -2,6 +2,7 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.report.GradeReport;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -13,6 +14,7 @@ public final class PiecewiseGrading {
     private final GradingRequest request;
     private final TestPlanner planner;
     private final Scheduler scheduler;
+    private final Map<TestCase, Tally> graded = new HashMap<>();
 
     /** Nothing is compiled or run before the first piece. */
     public PiecewiseGrading(GradingRequest request, GradingProgress progress) {
@@ -22,7 +24,7 @@ public final class PiecewiseGrading {
     }
 
     /**
-     * Grades some of the tests.
+     * Grades some of the tests. Their failures are not analysed yet.
      *
      * @throws ImplementationException if the code is missing or does not compile
      * @throws CancellationException if {@link #cancel} was called
@@ -30,7 +32,17 @@ public final class PiecewiseGrading {
     public GradeReport grade(List<TestCase> tests, Workers workers) {
         List<Tally> tallies = scheduler.run(planner.plan(tests), request.seeds(), workers);
         TaskChecks.classifySteps(tallies, planner.namedTasks(), planner.compiler());
-        return new Reporter(request, planner.compiler(), workers).report(tallies, planner.notes(), Map.of());
+        tallies.forEach(tally -> graded.put(tally.test(), tally));
+        Reporter reporter = new Reporter(request, planner.compiler(), workers, Map.of());
+        reporter.analyseOthers(tallies);
+        return reporter.report(tallies, planner.notes());
+    }
+
+    /** The report on a {@code test} that has been graded and has failed, with the analysis of its failure. */
+    public GradeReport analyse(TestCase test, Workers workers) {
+        Reporter reporter = new Reporter(request, planner.compiler(), workers, Map.of());
+        reporter.analyseFirst(graded.get(test));
+        return reporter.report(List.of(graded.get(test)), planner.notes());
     }
 
     /** Ends the grading as soon as possible. Any thread may call this. */

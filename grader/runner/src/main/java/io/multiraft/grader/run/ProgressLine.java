@@ -1,25 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
-import java.util.LinkedHashSet;
 import java.util.Locale;
-import java.util.Set;
 
 /** Shows the progress of a grading in one line of a terminal. Any other output only learns of earlier labs. */
-public final class ProgressLine implements GradingProgress {
+public class ProgressLine implements GradingProgress {
     private static final long UPDATE_INTERVAL_NANOS = 150_000_000L;
-
-    /** Longer titles are shortened, so that the line does not wrap. */
-    private static final int MAX_TITLE_LENGTH = 40;
 
     private final PrintWriter out;
     private final boolean isTerminal = Console.isTerminal();
-    private final Set<TestCase> failed = new LinkedHashSet<>();
     private long lastUpdateNanos = System.nanoTime();
     private int shownLength;
 
@@ -34,17 +27,7 @@ public final class ProgressLine implements GradingProgress {
             return;
         }
         lastUpdateNanos = now;
-        Text runs = Text.of("run.runs-so-far", completed, total, String.format(Locale.ROOT, "%,d", events));
-        show(failed.stream()
-                .findFirst()
-                .map(first -> Text.of(
-                        "run.failures-so-far",
-                        runs,
-                        failed.size(),
-                        first.step(),
-                        Columns.shortened(first.shownTitle(), MAX_TITLE_LENGTH)))
-                .orElse(runs)
-                .shown());
+        show(Text.of("run.runs-so-far", completed, total, String.format(Locale.ROOT, "%,d", events)).shown());
     }
 
     /** Overwrites the line with spaces, because not every terminal understands the escape code that clears it. */
@@ -52,11 +35,6 @@ public final class ProgressLine implements GradingProgress {
         out.print("\r" + Columns.padded(line, shownLength) + (line.isEmpty() ? "\r" : ""));
         out.flush();
         shownLength = Columns.width(line);
-    }
-
-    @Override
-    public void failed(TestCase test, Finding finding) {
-        failed.add(test);
     }
 
     @Override

@@ -9,7 +9,9 @@ import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -18,12 +20,8 @@ import java.util.function.BiFunction;
  * reference's lower layers only if the student's are shown to be the cause: an oracle has found the fault in one of
  * them, or the failure concerns progress or a budget, and the difference repeats with other seeds. Other layers lead to
  * other runs, so one run that passes proves nothing; see ADR 46.
- *
- * @param seeds those of the grading
- * @param execution runs tests with the given seeds, independently of all earlier runs
  */
-record ReferenceFallback(
-        TestPlanner planner, RunSeeds seeds, BiFunction<List<PlannedTest>, RunSeeds, List<Tally>> execution) {
+final class ReferenceFallback {
     /** A test must fail on the student's layers with so many seeds, including that of the grading. */
     private static final int FAILING_SEEDS = 3;
 
@@ -39,32 +37,55 @@ record ReferenceFallback(
      */
     record Result(Tally own, Tally counting, List<Layer> causes) {}
 
-    /** Returns the results that replace some of {@code tallies}. Without failures, it runs nothing. */
-    List<Result> applyTo(Collection<Tally> tallies) {
+    private final TestPlanner planner;
+    private final RunSeeds seeds;
+    private final BiFunction<List<PlannedTest>, RunSeeds, List<Tally>> execution;
+
+    /** For each test that has been repeated, the result that replaces its own one, if any does. */
+    private final Map<TestCase, Optional<Result>> decisions = new HashMap<>();
+
+    /**
+     * Creates the fallback of a grading with these {@code seeds}.
+     *
+     * @param execution runs tests with the given seeds, independently of all earlier runs
+     */
+    ReferenceFallback(
+            TestPlanner planner, RunSeeds seeds, BiFunction<List<PlannedTest>, RunSeeds, List<Tally>> execution) {
+        this.planner = planner;
+        this.seeds = seeds;
+        this.execution = execution;
+    }
+
+    /** The result that replaces {@code tally}, which is one of {@code ofStep}. Unless it has failed, this runs nothing. */
+    Optional<Result> applyTo(Tally tally, Collection<Tally> ofStep) {
+        decide(List.of(tally), ofStep);
+        return decisions.getOrDefault(tally.test(), Optional.empty());
+    }
+
+    /** Repeats the failed tests of a step at the same time, which is faster than one by one in {@link #applyTo}. */
+    void prepare(Collection<Tally> ofStep) {
+        decide(ofStep, ofStep);
+    }
+
+    private void decide(Collection<Tally> tallies, Collection<Tally> ofStep) {
         List<Tally> failed = tallies.stream()
-                .filter(tally -> hasFailed(tally, tallies) && !isFinal(tally))
+                .filter(tally -> !decisions.containsKey(tally.test()) && hasFailed(tally, ofStep) && !isFinal(tally))
                 .filter(tally -> !planner.replaceableLayers(tally.planned()).isEmpty())
                 .toList();
-        if (failed.isEmpty()) {
-            return List.of();
+        if (!failed.isEmpty()) {
+            List<Tally> repeated =
+                    execution.apply(failed.stream().map(this::onReference).toList(), seeds);
+            for (int i = 0; i < failed.size(); i++) {
+                decisions.put(failed.get(i).test(), decide(failed.get(i), repeated.get(i)));
+            }
         }
-        List<Tally> repeated =
-                execution.apply(failed.stream().map(this::onReference).toList(), seeds);
-        List<Result> results = new ArrayList<>();
-        for (int i = 0; i < failed.size(); i++) {
-            decide(failed.get(i), repeated.get(i)).ifPresent(results::add);
-        }
-        return results;
     }
 
     /** In a step that is not started, tests fail because of the skeleton's stubs. */
-    private static boolean hasFailed(Tally tally, Collection<Tally> all) {
-        List<Status> ofStep = all.stream()
-                .filter(other -> other.test().step().equals(tally.test().step()))
-                .map(Tally::status)
-                .toList();
+    private static boolean hasFailed(Tally tally, Collection<Tally> ofStep) {
+        List<Status> statuses = ofStep.stream().map(Tally::status).toList();
         return (tally.status() == Status.FAILED || tally.status() == Status.INCONCLUSIVE)
-                && !Status.isNotStarted(ofStep);
+                && !Status.isNotStarted(statuses);
     }
 
     /** Whether this is a violation that no other run can cancel. */

@@ -4,53 +4,67 @@ package io.multiraft.grader.run;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
-import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.text.Text;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.BiFunction;
 
 /** The third stage of a {@link Grading}: turns the tallies into a report, in as much detail as was requested. */
-record Reporter(GradingRequest request, LayerCompiler compiler, Workers workers) {
-    /**
-     * Builds the report. Unless it has only verdicts, this runs failed tests again.
-     *
-     * @param changedCode what repeats each test whose result is not that of the requested code
-     */
-    GradeReport report(Collection<Tally> tallies, List<Text> notes, Map<TestCase, ImplementationChoice> changedCode) {
-        FailureReporter failures = new FailureReporter(
+final class Reporter {
+    private final GradingRequest request;
+    private final LayerCompiler compiler;
+    private final FailureReporter failures;
+    private final Map<TestCase, GradeReport.Failure> analyses = new HashMap<>();
+
+    /** {@code changedCode} says what repeats each test whose result is not that of the requested code. It may grow. */
+    Reporter(
+            GradingRequest request,
+            LayerCompiler compiler,
+            Workers workers,
+            Map<TestCase, ImplementationChoice> changedCode) {
+        this.request = request;
+        this.compiler = compiler;
+        this.failures = new FailureReporter(
                 request, changedCode, new FaultyLayerFinder(compiler, workers, request.seeds()), workers);
-        GradeReport verdicts = builder(failures::describeBriefly).build(tallies, notes);
-        return switch (request.detail()) {
-            case VERDICT -> verdicts;
-            case FIRST_MISTAKE -> withFirstMistake(verdicts, tallies, notes, failures);
-            case FULL -> {
-                tallies.forEach(tally -> request.pages().delete(tally.test().name()));
-                int jobs = request.isolation().isPresent() ? 1 : request.jobs();
-                yield builder(FailureAnalyses.of(tallies, verdicts, failures, jobs))
-                        .build(tallies, notes);
-            }
-        };
     }
 
-    private GradeReport withFirstMistake(
-            GradeReport verdicts, Collection<Tally> tallies, List<Text> notes, FailureReporter failures) {
-        Optional<String> primary = PrimaryFailure.of(verdicts).map(GradeReport.Test::name);
-        if (primary.isEmpty()) {
-            return verdicts;
-        }
-        for (Tally tally : tallies) {
-            if (tally.test().name().equals(primary.get())) {
-                tally.replaceLast(failures.findMistake(tally.planned(), tally.lastOutcome()));
-            }
-        }
-        return builder(failures::describeBriefly).build(tallies, notes);
+    /** The report with the analyses that have been made. It runs nothing. */
+    GradeReport report(Collection<Tally> tallies, List<Text> notes) {
+        return new GradeReportBuilder(request.seeds().base(), request.selection().wholeSteps(), this::describe, compiler)
+                .build(tallies, notes);
     }
 
-    private GradeReportBuilder builder(BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain) {
-        return new GradeReportBuilder(
-                request.seeds().base(), request.selection().wholeSteps(), explain, compiler);
+    private GradeReport.Failure describe(PlannedTest planned, RunOutcome outcome) {
+        GradeReport.Failure analysis = analyses.get(planned.test());
+        return analysis != null ? analysis : failures.describeBriefly(planned, outcome);
+    }
+
+    /** Analyses the failure that should be fixed first. This runs its test again. */
+    void analyseFirst(Tally failed) {
+        PlannedTest planned = failed.planned();
+        request.pagesIfWritten().ifPresent(pages -> pages.delete(failed.test().name()));
+        analyses.put(
+                failed.test(),
+                request.detail().writesPages()
+                        ? failures.analyse(planned, failed.lastOutcome())
+                        : failures.describeBriefly(planned, failures.findMistake(planned, failed.lastOutcome())));
+    }
+
+    /** Replaces the files of all tests but the one that was {@linkplain #analyseFirst analysed first}. */
+    void analyseOthers(Collection<Tally> tallies) {
+        List<Tally> others = tallies.stream()
+                .filter(tally -> !analyses.containsKey(tally.test()))
+                .toList();
+        request.pagesIfWritten()
+                .ifPresent(pages -> others.forEach(tally -> pages.delete(tally.test().name())));
+        List<Tally> failed = others.stream()
+                .filter(tally -> tally.hasFailed() || tally.status() == GradeReport.Status.ERROR)
+                .toList();
+        if (request.detail() == GradingRequest.Detail.FULL) {
+            analyses.putAll(FailureAnalyses.of(failed, failures, request.isolation().isPresent() ? 1 : request.jobs()));
+        } else if (request.detail() == GradingRequest.Detail.FIRST_FAILURE) {
+            failed.forEach(tally -> PostponedPage.of(tally.test(), request).store(request.pages()));
+        }
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 
 /**
  * The second stage of a {@link Grading}: divides the runs of each planned test into slices, lets workers run the slices,
@@ -52,16 +53,60 @@ final class Scheduler {
      * @throws CancellationException if {@link #cancel} was called, or if the sandbox was stopped
      */
     List<Tally> run(List<PlannedTest> tests, RunSeeds seeds, Workers workers) {
-        List<Tally> tallies = tests.stream().map(Tally::new).toList();
-        runAll(slicesOf(tallies, seeds), workers);
-        if (cancelled) {
+        return new Batch(tests, seeds, workers).finish();
+    }
+
+    /** Tests that run in their order, and can pause after a failure. Its methods throw like {@link Scheduler#run}. */
+    final class Batch {
+        private final List<Tally> tallies;
+        private final Deque<Slice> slices;
+        private final Workers workers;
+
+        Batch(List<PlannedTest> tests, RunSeeds seeds, Workers workers) {
+            this.tallies = tests.stream().map(Tally::new).toList();
+            this.slices = slicesOf(tallies, seeds);
+            this.workers = workers;
+        }
+
+        /** Runs the {@code wanted} tests, but none that follows one of them which fails in the meantime. */
+        void runUntilFailure(Predicate<TestCase> wanted) {
+            List<Tally> open =
+                    unfinished().stream().filter(tally -> wanted.test(tally.test())).toList();
+            runAll(
+                    slices,
+                    workers,
+                    tally -> open.contains(tally)
+                            && open.subList(0, open.indexOf(tally)).stream().noneMatch(Tally::hasFailed));
+        }
+
+        /** The tests whose result is not known yet. */
+        List<Tally> unfinished() {
+            return slices.stream()
+                    .filter(slice -> slice.tally().isNeeded(slice.firstRun()))
+                    .map(Slice::tally)
+                    .distinct()
+                    .toList();
+        }
+
+        /** The other tests. One that has passed is not confirmed yet. */
+        List<Tally> finished() {
+            List<Tally> open = unfinished();
+            return tallies.stream().filter(tally -> !open.contains(tally)).toList();
+        }
+
+        /** Runs the rest, and returns a tally for each test. */
+        List<Tally> finish() {
+            runAll(slices, workers, any -> true);
+            tallies.forEach(tally -> confirm(tally, workers));
+            throwIfCancelled();
+            return tallies;
+        }
+    }
+
+    private void throwIfCancelled() {
+        if (cancelled || request.isolation().filter(Sandbox::isStopped).isPresent()) {
             throw new CancellationException();
         }
-        tallies.forEach(tally -> confirm(tally, workers));
-        if (request.isolation().filter(Sandbox::isStopped).isPresent()) {
-            throw new CancellationException();
-        }
-        return tallies;
     }
 
     /** Runs tests a second time. Workers that remember a crash or a verdict of the first time are not used again. */
@@ -104,18 +149,19 @@ final class Scheduler {
         return slices;
     }
 
-    private void runAll(Deque<Slice> slices, Workers workers) {
+    private void runAll(Deque<Slice> slices, Workers workers, Predicate<Tally> wanted) {
         int threads = workers.requestsAtATime(request.jobs());
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             List<Future<?>> running = new ArrayList<>();
             for (int i = 0; i < threads; i++) {
-                running.add(pool.submit(() -> runSlices(slices, workers)));
+                running.add(pool.submit(() -> runSlices(slices, workers, wanted)));
             }
             running.forEach(FutureResults::await);
         } finally {
             pool.shutdownNow();
         }
+        throwIfCancelled();
     }
 
     /** Confirms a test that has passed. Isolated workers may notice only now that a server cheats. */
@@ -125,8 +171,8 @@ final class Scheduler {
         }
     }
 
-    private void runSlices(Deque<Slice> slices, Workers workers) {
-        for (Slice slice = nextSlice(slices); slice != null; slice = nextSlice(slices)) {
+    private void runSlices(Deque<Slice> slices, Workers workers, Predicate<Tally> wanted) {
+        for (Slice slice = nextSlice(slices, wanted); slice != null; slice = nextSlice(slices, wanted)) {
             PlannedTest planned = slice.tally().planned();
             RunRequest.Runs runs = new RunRequest.Runs(
                     planned.test().method(),
@@ -138,12 +184,17 @@ final class Scheduler {
         }
     }
 
-    private synchronized Slice nextSlice(Deque<Slice> slices) {
-        while (!slices.isEmpty() && !cancelled) {
-            Slice slice = slices.stream()
+    private synchronized Slice nextSlice(Deque<Slice> slices, Predicate<Tally> wanted) {
+        while (!cancelled) {
+            List<Slice> candidates =
+                    slices.stream().filter(each -> wanted.test(each.tally())).toList();
+            if (candidates.isEmpty()) {
+                break;
+            }
+            Slice slice = candidates.stream()
                     .filter(each -> !each.awaitsFirstSlice())
                     .findFirst()
-                    .orElseGet(slices::element);
+                    .orElseGet(candidates::getFirst);
             slices.remove(slice);
             if (slice.tally().isNeeded(slice.firstRun())) {
                 return slice;

@@ -53,6 +53,18 @@ final class Tally {
         return firstFailedSlice == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(firstFailedSlice);
     }
 
+    /** Whether a run has violated a property. */
+    boolean hasFailed() {
+        return outcomes.get(firstFailedSlice) instanceof RunOutcome.Failure;
+    }
+
+    /** A tally with the same outcomes, which can change independently. */
+    Tally copy() {
+        Tally copy = new Tally(planned);
+        outcomes.forEach(copy::add);
+        return copy;
+    }
+
     /** Replaces the outcome that has not passed. */
     void replaceLast(RunOutcome outcome) {
         add(firstFailedSlice, outcome);

@@ -21,8 +21,10 @@ import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
@@ -88,7 +90,8 @@ final class StepRun {
         ProgressFile progress = new ProgressFile(home);
         List<GradeReport.Status> statuses = new ArrayList<>();
         Map<TestCase, GradeReport> failed = new TreeMap<>(Comparator.comparing(screen.tests()::indexOf));
-        PiecewiseGrading ofAllTests = newGrading(GradingRequest.Detail.FULL, showingFailures());
+        Map<TestCase, GradeReport> analyses = new HashMap<>();
+        PiecewiseGrading ofAllTests = newGrading(GradingRequest.Detail.FIRST_FAILURE, showingFailures());
         for (TestCase test : tests) {
             if (isLong(test)) {
                 workers.prepareSpare(this::warmUp);
@@ -102,22 +105,34 @@ final class StepRun {
             } else if (failed.isEmpty()) {
                 progress.recordFailure(report, OWN_CODE); // forgets an earlier failure of this test
             }
-            Map<GradeReport.Test, GradeReport> reports = Maps.uniqueIndex(failed.values(), StepRun::resultOf);
-            start.firstToFix(List.copyOf(reports.keySet()), progress.tasksOf(test.step()))
-                    .filter(first -> start.showsFailure(
-                            first.name(), first.failure().finding(), statuses, statuses.size() == tests.size()))
-                    .ifPresent(first -> progress.recordFailure(reports.get(first), OWN_CODE));
             screenThread.execute(() -> screen.finished(result));
+            shownAmong(failed, start, statuses, progress).ifPresent(first -> {
+                GradeReport analysis = analyses.computeIfAbsent(first, any -> analyse(ofAllTests, first));
+                progress.recordFailure(analysis, OWN_CODE);
+                screenThread.execute(() -> screen.analysed(resultOf(analysis)));
+            });
         }
         if (statuses.stream().allMatch(GradeReport.Status.PASSED::equals)) {
             repeatEarlierChecks(ofAllTests, progress);
         }
     }
 
+    /** The one of the {@code failed} tests that the screen shows after tests with these {@code statuses}. */
+    private Optional<TestCase> shownAmong(
+            Map<TestCase, GradeReport> failed, StepStart start, List<GradeReport.Status> statuses, ProgressFile progress) {
+        Map<GradeReport.Test, TestCase> byResult = Maps.uniqueIndex(failed.keySet(), test -> resultOf(failed.get(test)));
+        return start.firstToFix(
+                        List.copyOf(byResult.keySet()),
+                        progress.tasksOf(tests.getFirst().step()))
+                .filter(first -> start.showsFailure(
+                        first.name(), first.failure().finding(), statuses, statuses.size() == tests.size()))
+                .map(byResult::get);
+    }
+
     private void repeatEarlierChecks(PiecewiseGrading ofAllTests, ProgressFile progress) {
         for (TestCase check : earlierChecks) {
-            GradeReport report = run(ofAllTests, check);
-            if (resultOf(report).status() == GradeReport.Status.FAILED) {
+            if (resultOf(run(ofAllTests, check)).status() == GradeReport.Status.FAILED) {
+                GradeReport report = analyse(ofAllTests, check);
                 progress.recordFailure(report, OWN_CODE);
                 screenThread.execute(() -> screen.earlierCheckFailed(resultOf(report)));
                 return;
@@ -175,6 +190,13 @@ final class StepRun {
     private GradeReport run(PiecewiseGrading next, TestCase test) {
         begin(next, test);
         GradeReport report = next.grade(List.of(test), workers.current());
+        end();
+        return report;
+    }
+
+    private GradeReport analyse(PiecewiseGrading next, TestCase failed) {
+        begin(next, failed);
+        GradeReport report = next.analyse(failed, workers.current());
         end();
         return report;
     }

@@ -1,28 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
+import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.code.CodeSummary;
-import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.progress.HintText;
-import io.multiraft.grader.report.FailureOrigin;
-import io.multiraft.grader.report.FailureText;
+import io.multiraft.grader.report.FailureAnswers;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.Paragraphs;
-import io.multiraft.grader.report.PrintedLines;
 import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
-import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
@@ -44,19 +39,12 @@ final class WatchScreen {
     /** A line of the compiler with a place, or below one. The notes follow the last such line. */
     private static final Pattern PART_OF_ERROR = Pattern.compile("\\.java:\\d+: |^[\\s^]");
 
-    /** Lines of a story that fit on the screen: a short one and its remarks. The HTML page shows all. */
-    private static final int MAX_EVENTS = Folding.MAX_EVENTS + 2;
-
-    /** The failure that is shown: the clearest one so far. Its layer and page are null as long as they are unknown. */
-    private record Failure(
-            String test,
-            String title,
-            Finding finding,
-            Optional<Mistake> mistake,
-            List<String> events,
-            List<String> printed,
-            String layer,
-            Path page) {}
+    /** The failure that is shown: the clearest one so far. Its page follows when it has been analysed. */
+    private record Failure(String step, String test, GradeReport.Failure failure) {
+        Finding finding() {
+            return failure.finding();
+        }
+    }
 
     private final Path home;
     private final Purpose purpose;
@@ -66,6 +54,7 @@ final class WatchScreen {
     private final List<TestCase> tests;
     private final Optional<TestCase> failedBefore;
     private final Map<String, GradeReport.Test> results = new LinkedHashMap<>();
+    private final Map<String, GradeReport.Test> analyses = new LinkedHashMap<>();
     private Optional<Failure> failure = Optional.empty();
     private Optional<String> stopReason = Optional.empty();
     private Optional<String> earlierLab = Optional.empty();
@@ -99,9 +88,9 @@ final class WatchScreen {
     /** A run of {@code test} has failed. The result follows when the failure has been analysed. */
     void failed(TestCase test, Finding finding) {
         if (failure.isEmpty() && tests.contains(test) && !start.checksStubs(test.name())) {
-            failure = Optional.of(new Failure(
-                    test.name(), test.shownTitle(), finding, Optional.empty(), List.of(), List.of(), null, null));
-            shownHintLevels = 1;
+            GradeReport.Failure known = GradeReport.Failure.of(finding, null, GradeReport.Failure.Run.NONE, null, null);
+            failure = Optional.of(new Failure(test.step(), test.name(), known));
+            shownHintLevels = 0;
         }
     }
 
@@ -114,6 +103,12 @@ final class WatchScreen {
         start.firstToFix(failed, tasks()).ifPresent(this::show);
     }
 
+    /** The failure of {@code test} has been analysed. The choice among the failures rests on their first results. */
+    void analysed(GradeReport.Test test) {
+        analyses.put(test.name(), test);
+        failure.filter(shown -> shown.test().equals(test.name())).ifPresent(any -> show(test));
+    }
+
     private TaskProgress tasks() {
         return TaskProgress.of(step.name(), results.values());
     }
@@ -121,18 +116,9 @@ final class WatchScreen {
     private void show(GradeReport.Test test) {
         boolean isShown =
                 failure.filter(shown -> shown.test().equals(test.name())).isPresent();
-        shownHintLevels = isShown ? Math.max(1, shownHintLevels) : 1;
+        shownHintLevels = isShown ? shownHintLevels : 0;
         failure = Optional.of(new Failure(
-                test.name(),
-                test.shownTitle(),
-                test.failure().finding(),
-                test.failure().firstMistake(),
-                test.failure().schedule() == null ? test.failure().shownStory() : List.of(),
-                PrintedLines.of(home, test.failure()),
-                test.failure().faultyLayer().orElse(null),
-                test.failure().picture() == null
-                        ? null
-                        : home.resolve(test.failure().picture())));
+                test.step(), test.name(), analyses.getOrDefault(test.name(), test).failure()));
     }
 
     /** The tests of the step, in the order of a report. Any thread may call this. */
@@ -175,7 +161,7 @@ final class WatchScreen {
 
     /** The HTML page about the failure that the screen shows; empty while the failure is being analysed. */
     Optional<Path> page() {
-        return shownFailure().map(Failure::page);
+        return shownFailure().map(shown -> shown.failure().picture()).map(home::resolve);
     }
 
     /**
@@ -210,10 +196,6 @@ final class WatchScreen {
         return tests.stream().allMatch(test -> hasPassed(test) || (ended && onlyPointsMatter && test.points() == 0));
     }
 
-    private boolean hasEarlierLab() {
-        return !step.lab().equals(LabDescription.ALL.get(0).name());
-    }
-
     private boolean isLastStep() {
         return purpose == Purpose.HUNT || catalogue.stepAfter(step).isEmpty();
     }
@@ -239,7 +221,7 @@ final class WatchScreen {
             out.println(Text.format("course.left-out", step.name()));
         }
         if (purpose.namesPlaces()) {
-            tasks().firstUnfinished().ifPresent(task -> out.println(Text.format("tasks.current", task.heading())));
+            printTasks(out);
         }
         out.println();
         if (listShown) {
@@ -251,6 +233,15 @@ final class WatchScreen {
         out.println(progress());
         out.println(keys());
         return text.toString().lines().flatMap(line -> wrap(line, columns)).toList();
+    }
+
+    /** A failure names the task of its rule, which need not be the one whose check has failed. */
+    private void printTasks(PrintWriter out) {
+        Streams.findLast(LabTask.of(step.name()).stream().takeWhile(tasks()::isDone))
+                .ifPresent(task -> out.println(Text.format("watch.task-done", task.heading())));
+        tasks().firstUnfinished()
+                .filter(any -> shownFailure().isEmpty())
+                .ifPresent(task -> out.println(Text.format("tasks.current", task.heading())));
     }
 
     /** Wraps a line that is too long, if possible between two words. */
@@ -330,49 +321,26 @@ final class WatchScreen {
     }
 
     private void printFailure(Paragraphs paragraphs, Failure shown) {
-        Finding finding = shown.finding();
+        FailureAnswers answers = new FailureAnswers(
+                home, shown.step(), shown.test(), shown.failure(), SourceMethods.unwrittenMethods(home));
         // the tasks of the warm-up begin as failures, so that students see their diagrams
-        paragraphs.print(step.isWarmUp() ? Text.format("watch.to-do") : Text.format("watch.failed"), shown.title());
-        Optional<CodeSummary> code = Optional.ofNullable(shown.page()).flatMap(CodeSummary::readBeside);
-        if (purpose.namesPlaces()) {
-            brokenTask
-                    .map(task -> Text.of("tasks.checked-in-step", task.step().name(), task.heading()))
-                    .or(() -> new FailureOrigin(step, shown.test(), tasks().firstUnfinished())
-                            .describeGap(finding, code, SourceMethods.unwrittenMethods(home)))
-                    .ifPresent(task -> paragraphs.print(Text.format("tasks.label"), task.shown()));
-        }
-        FailureText.print(paragraphs, finding.facts(), shown.mistake(), code);
-        List<String> events = shown.events();
-        paragraphs.printAll(
-                Text.format("report.label-events"),
-                events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size()));
-        paragraphs.printAll(Text.format("report.label-printed"), shown.printed());
-        if (hasEarlierLab()) { // the bug may be in an earlier lab
-            paragraphs.print(Text.format("report.label-layer"), shown.layer());
-        }
-        if (finding.property() != null) {
-            paragraphs.printViolated(finding.property());
-            Finding cause = finding.cause(shown.mistake());
-            LabStep failed = LabTask.checkedBy(shown.test()).map(LabTask::step).orElse(step);
-            HintText hint = HintText.forFailure(
-                    home,
-                    home,
-                    Hints.forFinding(cause, failed.name(), shown.test()).about(cause.rules()),
-                    Hints.aboutBook(finding, failed, shown.test()).map(Hint::note),
-                    shown.test(),
-                    Text.verbatim(shown.title()),
-                    finding.property());
-            String place = hint.place().filter(any -> purpose.namesPlaces()).orElse(null);
-            finding.frame()
-                    .flatMap(frame -> SourceMethods.locateFrame(home, frame))
-                    .ifPresentOrElse(
-                            source -> paragraphs.print(Text.format("report.label-source"), source),
-                            () -> paragraphs.print(Text.format("watch.look-at"), place));
-            printHint(paragraphs, hint);
-        }
         paragraphs.print(
-                Text.format("report.label-page"),
-                page().map(page -> home.relativize(page).toString()).orElse(Text.format("watch.being-written")));
+                Text.format(step.isWarmUp() ? "watch.to-do" : "watch.failed"),
+                answers.subject().shown());
+        answers.print(paragraphs, List.of(Text.of(page().isPresent() ? "watch.page-or-hint" : "watch.ask-for-hint")));
+        if (shown.finding().property() != null && shownHintLevels > 0) {
+            List<String> rules = shown.failure().brokenRules();
+            printHint(
+                    paragraphs,
+                    HintText.forFailure(
+                            Hints.forFinding(shown.failure().cause(), shown.step(), shown.test())
+                                    .about(rules),
+                            purpose.namesPlaces() ? rules : List.of(),
+                            Hints.aboutBook(shown.finding(), LabStep.named(shown.step()), shown.test()),
+                            shown.step(),
+                            shown.test(),
+                            page().flatMap(CodeSummary::readBeside)));
+        }
     }
 
     /**
@@ -397,13 +365,12 @@ final class WatchScreen {
     }
 
     private void printHint(Paragraphs paragraphs, HintText hint) {
-        shownHintLevels = Math.min(shownHintLevels, hint.levels().size());
-        paragraphs.printAll(Text.format("report.label-hint"), hint.levels().subList(0, shownHintLevels));
+        hint.print(paragraphs, shownHintLevels, level -> level == 1 ? Text.format("report.label-hint") : "");
     }
 
     private String progress() {
         long passed = tests.stream().filter(this::hasPassed).count();
-        int filled = BAR_WIDTH * results.size() / tests.size();
+        int filled = (int) (BAR_WIDTH * passed / tests.size());
         return "[" + "#".repeat(filled) + "-".repeat(BAR_WIDTH - filled) + "] "
                 + (ended
                         ? Text.format("watch.waiting", passed, tests.size())

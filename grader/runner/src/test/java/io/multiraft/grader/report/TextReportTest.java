@@ -25,12 +25,65 @@ class TextReportTest {
         return Text.of("run.node-error", "java.lang.NullPointerException", place);
     }
 
-    private static String reportOf(GradeReport.Step... steps) {
-        StringWriter text = new StringWriter();
-        GradeReport report = new GradeReport(
+    private static GradeReport gradeOf(GradeReport.Step... steps) {
+        return new GradeReport(
                 0, 1, 1, Map.of(), List.of(), List.of(new GradeReport.Lab("lab1", 0, 1, Map.of(), List.of(steps))));
-        new TextReport(new PrintWriter(text), Path.of("").toAbsolutePath(), false).print(report, 1);
+    }
+
+    private static String reportOf(GradeReport.Step... steps) {
+        return reportOf(TextReport.Extent.DETAILS, steps);
+    }
+
+    private static String reportOf(TextReport.Extent extent, GradeReport.Step... steps) {
+        StringWriter text = new StringWriter();
+        new TextReport(new PrintWriter(text), Path.of("").toAbsolutePath(), extent).print(gradeOf(steps), 1);
         return text.toString();
+    }
+
+    private static GradeReport.Step stepWithTwoVotes() {
+        Text facts = Text.of("raft.voted-twice", "n1", "n3", 3, "n2", 1);
+        return failedStep(
+                "1A",
+                test("passes", "1A", Status.PASSED, null),
+                failed("first", "1A", Property.VOTE_ONCE, facts),
+                failed("second", "1A", Property.LIVENESS, Text.verbatim("There is no leader.")));
+    }
+
+    @Test
+    void aSummarySpeaksOfOneFailureAndOfItsRuleAndTaskOnly() {
+        assertThat(reportOf(TextReport.Extent.SUMMARY, stepWithTwoVotes()))
+                .containsSubsequence(
+                        "Fix this first: step 1A, task 2 of 3",
+                        "what      n1 voted for",
+                        "rule      1A.9 (safety)",
+                        "next      Read docs/lab1-raft.md#1a-task-2-of-3",
+                        "1A  failed: 1 of 3 tests passed",
+                        "1 more test failed")
+                .containsOnlyOnce("n1 voted for")
+                .doesNotContain("VOTE_ONCE", "passes", "There is no leader", "virtual time");
+    }
+
+    @Test
+    void whatWasPrintedWhileTheGradingRanIsNotPrintedAgain() {
+        StringWriter text = new StringWriter();
+        TextReport report = new TextReport(new PrintWriter(text), Path.of("").toAbsolutePath(), TextReport.Extent.SUMMARY);
+        GradeReport grade = gradeOf(stepWithTwoVotes());
+
+        report.printFirstFailure(grade.filterTests(test -> test.name().equals("first")));
+        assertThat(text.toString()).contains("n1 voted for").doesNotContain("tests passed");
+        report.printSteps(grade);
+        report.print(grade, 1);
+
+        assertThat(text.toString()).isEqualTo(reportOf(TextReport.Extent.SUMMARY, stepWithTwoVotes()));
+    }
+
+    @Test
+    void codeThatCannotBeLoadedGetsNeitherARuleNorAdviceAboutARun() {
+        Text facts = Text.of("load.not-one-factory", "io.multiraft.lab3", "ConfigFactory", "One, Other");
+
+        assertThat(reportOf(TextReport.Extent.SUMMARY, failedStep("3A", failed("first", "3A", Property.CRASH, facts))))
+                .containsIgnoringWhitespaces("but contains One, Other")
+                .doesNotContain("CRASH", "  rule", "  next");
     }
 
     private static GradeReport.Test test(String name, String step, Status status, GradeReport.Failure failure) {
@@ -62,7 +115,7 @@ class TextReportTest {
         assertThat(text)
                 .contains("all 2 tests failed for the same reason:")
                 .contains("all 2 tests failed for the same reason as in step 1A");
-        assertThat(text.substring(0, text.indexOf("Fix this first")).split("NullPointerException", -1))
+        assertThat(text.substring(text.indexOf("1A  failed")).split("NullPointerException", -1))
                 .hasSize(2);
     }
 
@@ -76,7 +129,7 @@ class TextReportTest {
         assertThat(text)
                 .contains(
                         "all 2 tests failed for the same reason:\n             DETERMINISM: the code was not run: RaftLog")
-                .contains("Fix this first (step 1A): failed\n");
+                .contains("test      failed\n");
     }
 
     @Test
@@ -90,7 +143,7 @@ class TextReportTest {
                         Status.FAILED,
                         GradeReport.Failure.of(finding, layer, GradeReport.Failure.Run.NONE, null, null))));
 
-        assertThat(reportFor.apply("raft")).contains("layer     raft");
+        assertThat(reportFor.apply("raft")).contains("remains with your layer raft");
         assertThat(reportFor.apply(GradeReport.Failure.UNKNOWN_LAYER)).doesNotContain("layer");
     }
 

@@ -20,13 +20,13 @@ import java.util.regex.Pattern;
  * The words of all {@link Text}s. A key begins with its <i>area</i>, and the resource {@code AREA.properties} of this
  * package has its entry. Any module can add areas. An entry looks like this:
  *
- * <pre>raft.lost-entries(server,count)[1C.2] = {server} lost {count} {count|entry|entries}.</pre>
+ * <pre>raft.sent-too-much(server,count)[1B.16]&lt;request&gt; = {server} sent {count} {count|entry|entries}.</pre>
  *
- * The parameters are in parentheses. The message of a finding names the handouts' rules in brackets. {@code
- * AREA_zh.properties} has the Chinese patterns, under the keys alone.
+ * The parameters are in parentheses. The message of a finding names the handouts' rules in square brackets, and
+ * the kind of action that it is about in angle brackets. {@code AREA_zh.properties} has the Chinese patterns, under the keys alone.
  */
 public final class Catalogue {
-    private static final Pattern HEAD = Pattern.compile("([\\w.-]+)(?:\\(([\\w,]+)\\))?(?:\\[([\\w.,-]+)])?");
+    private static final Pattern HEAD = Pattern.compile("([\\w.-]+)(?:\\(([\\w,]+)\\))?(?:\\[([\\w.,-]+)])?(?:<([a-z]+)>)?");
 
     /** The name of a parameter, and perhaps a singular and a plural, between which its value chooses. */
     public static final Pattern PLACEHOLDER = Pattern.compile("\\{([a-z]\\w*)(?:\\|([^|{}]*)\\|([^|{}]*))?}");
@@ -34,7 +34,7 @@ public final class Catalogue {
     private static final Map<String, Map<String, Entry>> AREAS = new ConcurrentHashMap<>();
 
     /** What the catalogue says about a key. */
-    public record Entry(List<String> parameters, List<String> rules, String pattern) {}
+    public record Entry(List<String> parameters, List<String> rules, Optional<String> action, String pattern) {}
 
     private Catalogue() {}
 
@@ -60,7 +60,7 @@ public final class Catalogue {
             if (!head.matches() || entries.containsKey(head.group(1))) {
                 throw new IllegalStateException("invalid or repeated entry in the catalogue: " + line);
             }
-            entries.put(head.group(1), new Entry(items(head.group(2)), items(head.group(3)), bundle.getString(line)));
+            entries.put(head.group(1), new Entry(items(head.group(2)), items(head.group(3)), Optional.ofNullable(head.group(4)), bundle.getString(line)));
         }
         return Map.copyOf(entries);
     }

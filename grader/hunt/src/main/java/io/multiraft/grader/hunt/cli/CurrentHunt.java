@@ -123,7 +123,7 @@ public record CurrentHunt(HuntFolder hunt) {
                 if (endIfRestored(out)) {
                     return true;
                 }
-                new TextReport(out, hunt.path(), false)
+                new TextReport(out, hunt.path(), TextReport.Extent.SUMMARY)
                         .print(report, time.elapsed().toMillis() / 1e3);
                 out.println(Text.format("hunt.unsafe-repair"));
                 return false;

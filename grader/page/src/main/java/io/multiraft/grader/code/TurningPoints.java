@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.code;
+
+import com.google.common.collect.Streams;
+import io.multiraft.grader.probe.MethodCall;
+import io.multiraft.grader.probe.ProbedMethod;
+import io.multiraft.grader.probe.ProbedMethod.Block;
+import io.multiraft.grader.probe.Recording.CallLine;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds where the student's code has turned away in one event: at a condition after which its method has done nothing
+ * more, although it has further work to do in the other case.
+ *
+ * @param bucket calls that are only about other buckets are passed over
+ */
+public record TurningPoints(RecordedCode code, MethodSources sources, int bucket) {
+    /** The condition of the call that began last among those that have turned away. */
+    public Optional<CallLine> last() {
+        return Streams.findLast(code.calls().stream()
+                .filter(call -> sources.isOwn(call) && !code.isAside(call, bucket))
+                .filter(call -> !(call.resultFor(bucket).orElse(null) instanceof MethodCall.Result(Boolean _, _)))
+                .flatMap(call -> in(call).stream()));
+    }
+
+    /** If {@code condition} has asked a method of the student, the line at which that has returned its answer. */
+    public Optional<CallLine> answerTo(CallLine condition) {
+        List<String> asked = condition.call().blocks().stream()
+                .filter(block -> block.line() == condition.line())
+                .flatMap(block -> block.content().methods().stream())
+                .toList();
+        return Streams.findLast(code.within(condition.call()).stream()
+                .filter(call -> asked.contains(call.method().qualifiedName()))
+                .filter(call -> sources.isDecision(call) && !code.isAside(call, bucket))
+                .flatMap(call -> call.resultFor(bucket).stream().map(result -> new CallLine(call, result.line()))));
+    }
+
+    private static Optional<CallLine> in(MethodCall call) {
+        ProbedMethod method = call.method();
+        boolean hasSkippedWork = false;
+        for (int number = method.endBlock() - 1; number >= method.firstBlock(); number--) {
+            Block block = method.blocks().get(number);
+            if (!call.hasRun(number)) {
+                hasSkippedWork |= block.content().acts();
+            } else if (block.content().hasCondition() && hasSkippedWork) {
+                return Optional.of(new CallLine(call, block.line()));
+            } else if (block.content().acts() && !block.content().hasCondition() && !block.content().returnsValue()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.code.CodeText;
+import io.multiraft.grader.code.Place;
+import io.multiraft.grader.files.FileAccess;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A report ends at a line of the student's code, for each kind of action. */
+@Tag("ci")
+class PlacesTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            ROWS
+            """)
+    void theReportNamesTheLineThatHasActed(
+            String test, String type, String correct, String wrong, String sentence, String method, @TempDir Path home) {
+        PlantedBug bug = new PlantedBug(home, test, type, correct, wrong).analyse(ReportBudget.PRIMARY);
+        CodeSummary code = CodeSummary.readBeside(home.resolve(bug.failure.picture())).orElseThrow();
+        Place place = code.places().getFirst();
+        Path file = FileAccess.filesIn(home).stream()
+                .filter(each -> each.endsWith("src/main/java/" + place.path()))
+                .findFirst()
+                .orElseThrow();
+        String line = FileAccess.read(file).lines().toList().get(place.line() - 1).strip();
+
+        assertThat(place.method()).isEqualTo(method);
+        assertThat(bug.reportInOneLine())
+                .containsSubsequence(" what ", " rule ", " where " + sentence, ".java:" + place.line() + ": ", line, " next ");
+        assertThat(bug.markedEvents()).anyMatch(event -> event.path("number").asLong() == place.event());
+        assertThat(new CodeText(code).ownLinesOf(code.mainEvent().orElseThrow()))
+                .as("the last hint")
+                .anyMatch(each -> each.contains(".java:" + place.line() + " ") && each.contains(line));
+    }
+}
