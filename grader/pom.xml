@@ -208,7 +208,7 @@
                     <tokenfilter>
                       <filetokenizer />
                       <replaceregex pattern="(?&lt;!`)&lt;sub>([^&lt;]+),\s*([^&lt;,]+)&lt;/sub>" replace="&#10;@rule \1 \2&#10;" flags="g" />
-                      <replaceregex pattern="(?m)^([\w.-]+)(?:\([\w,]+\))?(\[[\w.,-]+]) *=" replace="@finding \1 \2&#10;" flags="g" />
+                      <replaceregex pattern="(?m)^([\w.-]+)(?:\([\w,]+\))?(\[[\w.,-]+])(?:&lt;\w+>)?@?([\w,]*) *=" replace="@finding \1 \2\3&#10;" flags="g" />
                     </tokenfilter>
                     <linecontainsregexp>
                       <regexp pattern="^@(rule (?!.* limit$)|finding )" />

@@ -4,8 +4,8 @@ package io.multiraft.grader.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Sets;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.docs.GraderSources;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -13,12 +13,12 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.Purpose;
-import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -208,9 +208,11 @@ class ReferenceFallbackTest {
     }
 
     @Test
-    void eachFindingThatAccusesALayerIsInTheCatalogue() {
-        assertThat(Sets.union(FailureEvidence.FINDINGS_OF_RAFT, FailureEvidence.FINDINGS_OF_RAFT_OR_SERVICE))
-                .allMatch(kind -> Catalogue.find(kind).isPresent());
+    void eachLayerThatAFindingDeclaresExists() {
+        assertThat(GraderSources.catalogue().values().stream().flatMap(entry -> entry.layers().stream()))
+                .isNotEmpty()
+                .allSatisfy(label -> assertThat(Layer.valueOf(label.toUpperCase(Locale.ROOT)).label())
+                        .isEqualTo(label));
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@
 package io.multiraft.grader.check;
 
 import io.multiraft.grader.text.Argument;
+import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +68,11 @@ public record Finding(Property property, Text facts) {
     /** The kind of action that the finding is about; empty if it declares none. */
     public Optional<ActionKind> action() {
         return messageAboutAction().flatMap(ActionKind::of);
+    }
+
+    /** The labels of the layers of which one has caused the finding; none if it does not narrow them down. */
+    public List<String> layers() {
+        return Catalogue.find(kind()).map(Catalogue.Entry::layers).orElse(List.of());
     }
 
     /** What rules, tasks and hints refer to: the {@code mistake} that has led to this finding, or else the finding. */

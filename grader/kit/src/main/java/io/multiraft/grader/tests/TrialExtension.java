@@ -4,7 +4,6 @@ package io.multiraft.grader.tests;
 import com.google.common.base.Splitter;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.sim.OrderSeed;
-import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -45,8 +44,7 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
             OrderSeed.current().beginRun(seed);
             try {
                 withRulesOf(
-                        graded.step(),
-                        method.getName(),
+                        isBuiltIn(method),
                         graded.rules(),
                         () -> ReflectionSupport.invokeMethod(method, test, newTrial(method, seed)));
             } catch (RuntimeException | AssertionError e) {
@@ -62,11 +60,14 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
         }
     }
 
+    /** The tests that come with the labs are in the package of their lab, and give no title of their own. */
+    static boolean isBuiltIn(Method test) {
+        return test.getAnnotation(Graded.class).title().isEmpty()
+                && test.getDeclaringClass().getPackageName().startsWith(Graded.class.getPackageName() + ".lab");
+    }
+
     /** A user's own test that lists no rules may rely on any check of the oracles, so it enforces them all. */
-    static void withRulesOf(String step, String test, String rules, Runnable run) {
-        // only the tests that come with the labs have their titles in the catalogue
-        boolean isBuiltIn =
-                Catalogue.find("lab" + step.charAt(0) + ".test." + test).isPresent();
+    static void withRulesOf(boolean isBuiltIn, String rules, Runnable run) {
         if (rules.isBlank() && !isBuiltIn) {
             run.run();
         } else {

@@ -6,25 +6,38 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.BalanceChecker;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** In which tests wasted work is a violation. */
 class EnforcedRulesTest {
-    private static final String BUILT_IN_TEST = "theResultDoesNotDependOnTheOrderOfTheGroups";
+    private static final Method BUILT_IN_TEST = ReflectionSupport.findMethod(
+                    ReflectionSupport.tryToLoadClass("io.multiraft.grader.tests.lab3.Lab3RebalanceTests").toOptional().orElseThrow(),
+                    "theResultDoesNotDependOnTheOrderOfTheGroups",
+                    ConfigTrial.class)
+            .orElseThrow();
+    private static final Method OWN_TEST = ReflectionSupport.findMethod(OwnTest.class, "run", ConfigTrial.class)
+            .orElseThrow();
+
+    private abstract static class OwnTest {
+        @Graded(step = "3A", points = 1)
+        abstract void run(ConfigTrial trial);
+    }
 
     private static void swapTwoBuckets() {
         BalanceChecker.check(List.of(1L, 2L), List.of(1L, 2L), List.of(2L, 1L), UnaryOperator.identity());
     }
 
-    private static void swapTwoBucketsIn(String test, String rules) {
-        TrialExtension.withRulesOf("3A", test, rules, EnforcedRulesTest::swapTwoBuckets);
+    private static void swapTwoBucketsIn(Method test, String rules) {
+        TrialExtension.withRulesOf(TrialExtension.isBuiltIn(test), rules, EnforcedRulesTest::swapTwoBuckets);
     }
 
     @Test
     void aTestThatListsRulesEnforcesOnlyThese() {
-        for (String test : List.of(BUILT_IN_TEST, "aTestOfAnInstructor")) {
+        for (Method test : List.of(BUILT_IN_TEST, OWN_TEST)) {
             assertThatThrownBy(() -> swapTwoBucketsIn(test, "3A.1 3A.2")).isInstanceOf(Violation.class);
             assertThatCode(() -> swapTwoBucketsIn(test, "3A.1 3A.4")).doesNotThrowAnyException();
         }
@@ -32,7 +45,7 @@ class EnforcedRulesTest {
 
     @Test
     void aUsersTestWithoutRulesEnforcesAll() {
-        assertThatThrownBy(() -> swapTwoBucketsIn("aTestOfAnInstructor", "")).isInstanceOf(Violation.class);
+        assertThatThrownBy(() -> swapTwoBucketsIn(OWN_TEST, "")).isInstanceOf(Violation.class);
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.multiraft.grader.run;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.Layer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /** What a failed run proves, whatever other runs show. */
@@ -19,34 +20,6 @@ final class FailureEvidence {
             Property.LOG_MATCHING,
             Property.LEADER_COMPLETENESS,
             Property.MONOTONICITY);
-
-    /** The other findings that no state machine can cause. */
-    static final Set<String> FINDINGS_OF_RAFT = Set.of(
-            "raft.vote-lost",
-            "raft.vote-not-saved",
-            "raft.term-lost",
-            "raft.term-not-saved",
-            "raft.term-of-vote-not-saved",
-            "raft.term-not-adopted",
-            "raft.candidate-keeps-term",
-            "raft.accepts-older-term",
-            "raft.commit-without-majority",
-            "raft.commit-of-older-term",
-            "raft.commit-of-unsent-entry",
-            "raft.applied-different-commands");
-
-    /** Raft takes the applied index and the snapshots from the service of lab 2, so either can cause these. */
-    static final Set<String> FINDINGS_OF_RAFT_OR_SERVICE = Set.of(
-            "raft.applied-out-of-order",
-            "raft.applied-beyond-leader-commit",
-            "raft.applied-beyond-match",
-            "raft.installed-older-snapshot",
-            "raft.snapshot-ahead-of-state",
-            "raft.snapshot-never-received",
-            "raft.snapshot-of-unknown-entry",
-            "raft.candidate-lacks-entry",
-            "raft.rejects-confirmed-entry",
-            "raft.entries-not-saved");
 
     private FailureEvidence() {}
 
@@ -64,10 +37,12 @@ final class FailureEvidence {
         if (!(outcome instanceof RunOutcome.FailedInRun) || !violatesSafety(outcome)) {
             return List.of();
         }
-        String kind = outcome.finding().kind();
-        if (FINDINGS_OF_RAFT_OR_SERVICE.contains(kind)) {
-            return List.of(Layer.RAFT, Layer.KV);
-        } else if (FINDINGS_OF_RAFT.contains(kind) || ONLY_OF_RAFT.contains(outcome.property())) {
+        List<String> declared = outcome.finding().layers();
+        if (!declared.isEmpty()) {
+            return declared.stream()
+                    .map(label -> Layer.valueOf(label.toUpperCase(Locale.ROOT)))
+                    .toList();
+        } else if (ONLY_OF_RAFT.contains(outcome.property())) {
             return List.of(Layer.RAFT);
         } else if (outcome.property() == Property.CONFIG_HISTORY) {
             return List.of(Layer.KV, Layer.CONFIG);

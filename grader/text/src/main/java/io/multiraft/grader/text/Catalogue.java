@@ -23,10 +23,11 @@ import java.util.regex.Pattern;
  * <pre>raft.sent-too-much(server,count)[1B.16]&lt;request&gt; = {server} sent {count} {count|entry|entries}.</pre>
  *
  * The parameters are in parentheses. The message of a finding names the handouts' rules in square brackets, and
- * the kind of action that it is about in angle brackets. {@code AREA_zh.properties} has the Chinese patterns, under the keys alone.
+ * the kind of action that it is about in angle brackets. If only certain layers can cause it, their labels follow, as
+ * in <code>&#64;raft,kv</code>. {@code AREA_zh.properties} has the Chinese patterns, under the keys alone.
  */
 public final class Catalogue {
-    private static final Pattern HEAD = Pattern.compile("([\\w.-]+)(?:\\(([\\w,]+)\\))?(?:\\[([\\w.,-]+)])?(?:<([a-z]+)>)?");
+    private static final Pattern HEAD = Pattern.compile("([\\w.-]+)(?:\\(([\\w,]+)\\))?(?:\\[([\\w.,-]+)])?(?:<([a-z]+)>)?(?:@([a-z,]+))?");
 
     /** The name of a parameter, and perhaps a singular and a plural, between which its value chooses. */
     public static final Pattern PLACEHOLDER = Pattern.compile("\\{([a-z]\\w*)(?:\\|([^|{}]*)\\|([^|{}]*))?}");
@@ -34,7 +35,7 @@ public final class Catalogue {
     private static final Map<String, Map<String, Entry>> AREAS = new ConcurrentHashMap<>();
 
     /** What the catalogue says about a key. */
-    public record Entry(List<String> parameters, List<String> rules, Optional<String> action, String pattern) {}
+    public record Entry(List<String> parameters, List<String> rules, Optional<String> action, List<String> layers, String pattern) {}
 
     private Catalogue() {}
 
@@ -60,7 +61,7 @@ public final class Catalogue {
             if (!head.matches() || entries.containsKey(head.group(1))) {
                 throw new IllegalStateException("invalid or repeated entry in the catalogue: " + line);
             }
-            entries.put(head.group(1), new Entry(items(head.group(2)), items(head.group(3)), Optional.ofNullable(head.group(4)), bundle.getString(line)));
+            entries.put(head.group(1), new Entry(items(head.group(2)), items(head.group(3)), Optional.ofNullable(head.group(4)), items(head.group(5)), bundle.getString(line)));
         }
         return Map.copyOf(entries);
     }
