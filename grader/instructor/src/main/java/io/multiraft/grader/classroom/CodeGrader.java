@@ -7,28 +7,29 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
-/**
- * Runs the tests of one assignment on code.
- *
- * @param version a hash that changes with the grader, the tests and their points
- * @param release from what the grader was built
- * @param maxPoints the points that can be earned
- * @param scoring what the steps and puzzles are worth in this version
- * @param defaultSchedules the number of random runs unless the instructor chooses one
- * @param warnings what the instructor should know about the settings of the course
- * @param hiddenTests the names of the tests that students must not see
- */
-public record CodeGrader(
-        String version,
-        Release release,
-        long maxPoints,
-        Scoring scoring,
-        long defaultSchedules,
-        List<String> warnings,
-        Set<String> hiddenTests,
-        Tests tests) {
+/** Runs the tests of one assignment on code. */
+public interface CodeGrader {
+    /** A hash that changes with the grader, the tests and their points. */
+    String version();
+
+    /** From what the grader was built. */
+    Release release();
+
+    /** The points that can be earned. */
+    long maxPoints();
+
+    /** What the steps and puzzles are worth in this {@link #version}. */
+    Scoring scoring();
+
+    /** The number of random runs unless the instructor chooses one. */
+    long defaultSchedules();
+
+    /** What the instructor should know about the settings of the course. */
+    List<String> warnings();
+
+    /** The names of the tests that students must not see. */
+    Set<String> hiddenTests();
+
     /** Grades the repository that consists of {@code code}. Several threads may call this at the same time. */
-    public interface Tests {
-        SubmissionResult run(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox);
-    }
+    SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox);
 }

@@ -18,30 +18,55 @@ import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Grades code with a {@link GradingProcess}, and turns every way in which that can end into a result. */
-public record ProcessGrader(Path home, String lab, GradedWork work, String version) {
+public record ProcessGrader(Path home, String lab, GradedWork work, String version) implements CodeGrader {
     /** The grader of {@code lab}. {@code home} is the root of this repository. */
     public static CodeGrader of(Path home, String lab) {
         GradedWork work = GradedWork.of(home, lab);
         String version = Revision.nameOf(
                         work.version() + GraderVersion.current().withHiddenTests())
                 .substring(0, 16);
-        return new CodeGrader(
-                version,
-                Release.current(),
-                work.maxPoints(),
-                Scoring.of(work),
-                work.classSchedules(),
-                new CourseReview(home).warnings(),
-                work.catalogue().hiddenNames(),
-                new ProcessGrader(home, lab, work, version)::grade);
+        return new ProcessGrader(home, lab, work, version);
     }
 
-    private SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
+    @Override
+    public Release release() {
+        return Release.current();
+    }
+
+    @Override
+    public long maxPoints() {
+        return work.maxPoints();
+    }
+
+    @Override
+    public Scoring scoring() {
+        return Scoring.of(work);
+    }
+
+    @Override
+    public long defaultSchedules() {
+        return work.classSchedules();
+    }
+
+    @Override
+    public List<String> warnings() {
+        return new CourseReview(home).warnings();
+    }
+
+    @Override
+    public Set<String> hiddenTests() {
+        return work.catalogue().hiddenNames();
+    }
+
+    @Override
+    public SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
         Settings settings = options.settings(version);
         String hash = StudentCode.hash(code);
         BiFunction<Status, Text, SubmissionResult> withoutPoints = (status, reason) -> {

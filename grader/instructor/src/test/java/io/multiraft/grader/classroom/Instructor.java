@@ -188,7 +188,7 @@ final class Instructor {
         now = now.plusSeconds(1);
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        exitCode = new CommandLine(new ClassCommand(lab -> new StandIn(lab).grader(), () -> now))
+        exitCode = new CommandLine(new ClassCommand(lab -> new StandIn(lab), () -> now))
                 .setOut(out)
                 .setErr(out)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -260,7 +260,7 @@ final class Instructor {
         return new TreeMap<>(Maps.transformValues(SampleFiles.filesIn(path(name)), SampleFiles::text));
     }
 
-    private final class StandIn {
+    private final class StandIn implements CodeGrader {
         private final String lab;
         private final long max;
         private final Scoring scoring;
@@ -277,16 +277,43 @@ final class Instructor {
             }
         }
 
-        CodeGrader grader() {
-            Release release = new Release("2." + strictness + ".0", "c0ffee" + strictness);
-            return new CodeGrader(version(), release, max, scoring, 1, List.of(), Set.of(), this::grade);
+        @Override
+        public Release release() {
+            return new Release("2." + strictness + ".0", "c0ffee" + strictness);
         }
 
-        private String version() {
+        @Override
+        public long maxPoints() {
+            return max;
+        }
+
+        @Override
+        public Scoring scoring() {
+            return scoring;
+        }
+
+        @Override
+        public long defaultSchedules() {
+            return 1;
+        }
+
+        @Override
+        public List<String> warnings() {
+            return List.of();
+        }
+
+        @Override
+        public Set<String> hiddenTests() {
+            return Set.of();
+        }
+
+        @Override
+        public String version() {
             return "strictness " + strictness + (scoring.hasDetails() ? scoring : "");
         }
 
-        private SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
+        @Override
+        public SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
             if (gradingsLeft == 0) {
                 throw new CancellationException();
             }

@@ -54,7 +54,7 @@ public final class ManualControl {
 
     /** Makes {@code simulation} throw {@link Stopped} when it is asked for more than {@code events} events. */
     public static void stopAfter(Simulation simulation, long events) {
-        simulation.lastEvent = events;
+        simulation.stopAfter(events);
     }
 
     /** The events of timers are not needed, because each node knows its timers. */
@@ -68,7 +68,7 @@ public final class ManualControl {
 
     /** Replaces each observer that the simulation has now. */
     public void wrapObservers(UnaryOperator<Observer> wrapper) {
-        simulation.observers.replaceAll(wrapper);
+        simulation.wrapObservers(wrapper);
     }
 
     /** The messages on their way, oldest first. */

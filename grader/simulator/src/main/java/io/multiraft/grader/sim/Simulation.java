@@ -16,6 +16,7 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A simulated run: nodes, their disks and the network in virtual time. A single thread processes the events of a queue.
@@ -33,7 +34,7 @@ public final class Simulation {
     private final SimNetwork network;
     private final Map<Address, SimNode> nodes = new LinkedHashMap<>();
     private final Map<Address, ScriptedPeer> scriptedPeers = new LinkedHashMap<>();
-    final Observers observers = new Observers();
+    private final Observers observers = new Observers();
 
     private final PriorityQueue<SimEvent> queue = new PriorityQueue<>();
     /** The queue, until a {@link ManualControl} takes over. */
@@ -46,7 +47,7 @@ public final class Simulation {
     private long nextSequence;
     private long eventCount;
     private boolean isInEvent;
-    long lastEvent = Long.MAX_VALUE;
+    private long lastEvent = Long.MAX_VALUE;
     private long lastMessageId;
 
     /** Creates a run without nodes, at virtual time 0. */
@@ -81,6 +82,15 @@ public final class Simulation {
     /** Adds an observer. Observers must be added before the nodes. */
     public void addObserver(Observer observer) {
         observers.add(observer);
+    }
+
+    void wrapObservers(UnaryOperator<Observer> wrapper) {
+        observers.replaceAll(wrapper);
+    }
+
+    /** See {@link ManualControl#stopAfter}. */
+    void stopAfter(long events) {
+        lastEvent = events;
     }
 
     /** All nodes in the order in which they were added. */

@@ -18,9 +18,7 @@ import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,18 +45,32 @@ final class ClassExportCommand extends Subcommand {
         ClassState state = options.state();
         GradeTable table = state.completeTable();
         table.notes().forEach(this::printNotice);
-        List<Row> withUpload =
-                table.rows().stream().filter(row -> !row.choices().isEmpty()).toList();
-        if (format == ExportFormat.CLASSROOM50 && withUpload.size() > 1) {
+        requireUploadsThatFit(table, results);
+        OutputFiles files = state.outputFiles(/* roster= */ null);
+        Map<Path, Optional<String>> contents = convertAll(table, folder, files);
+
+        results.change(() -> state.recordAsReturned(table, table.labs()));
+        contents.forEach((file, content) -> content.ifPresentOrElse(
+                text -> files.write(file, text), () -> FileAccess.runUnchecked(() -> Files.deleteIfExists(file))));
+        long count = contents.values().stream().filter(Optional::isPresent).count();
+        printLine(count + (count == 1 ? " file is in " : " files are in ") + folder);
+        return ExitCode.OK;
+    }
+
+    private void requireUploadsThatFit(GradeTable table, ResultFolder results) {
+        long uploads = table.rows().stream().filter(ClassExportCommand::hasUpload).count();
+        if (format.describesOneUpload() && uploads > 1) {
             throw new IllegalArgumentException(
                     "Classroom 50 describes one submission in its environment variables, but " + results.root()
                             + " has several; use this format in its autograder, or choose another one");
         }
+    }
+
+    /** The content of the file of each student and assignment; empty if there must be no such file. Nothing is written yet. */
+    private Map<Path, Optional<String>> convertAll(GradeTable table, Path folder, OutputFiles files) {
         Set<String> hiddenTests = table.semester().hiddenTests(new TestCatalogue());
         ExportFormat.Context context = new ExportFormat.Context(hiddenTests, System.getenv(), Instant.now());
-        OutputFiles files = state.outputFiles(/* roster= */ null);
-        Map<Path, String> contents = new LinkedHashMap<>();
-        List<Path> outdated = new ArrayList<>();
+        Map<Path, Optional<String>> contents = new LinkedHashMap<>();
         for (String name : table.columns()) {
             Map<String, MarkSheets.Marks> marks = Semester.isHunt(name)
                     ? table.semester().lab(Semester.assignmentOf(name)).marks().byStudent(table.names(), note -> {})
@@ -68,31 +80,31 @@ final class ClassExportCommand extends Subcommand {
                         .resolve(FileNames.portable(submissionOf(row, name)) + "." + format.fileExtension());
                 files.requireFree(file);
                 if (hasFile(row, name)) {
-                    contents.put(file, convert(row, name, marks.get(row.name()), context));
+                    contents.put(file, Optional.of(convert(row, name, marks.get(row.name()), context)));
                 } else {
-                    outdated.add(file);
+                    contents.putIfAbsent(file, Optional.empty());
                 }
             }
         }
-        results.change(() -> state.recordAsReturned(table, table.labs()));
-        outdated.forEach(file -> FileAccess.runUnchecked(() -> Files.deleteIfExists(file)));
-        contents.forEach(files::write);
-        printLine(contents.size() + (contents.size() == 1 ? " file is in " : " files are in ") + folder);
-        return ExitCode.OK;
+        return contents;
+    }
+
+    private static boolean hasUpload(Row row) {
+        return !row.choices().isEmpty();
     }
 
     private static String submissionOf(Row row, String name) {
         return row.choice(name).map(Choice::submission).orElse(row.name());
     }
 
-    /** A file is about an upload, about marks, or about a correction. Classroom 50 always needs an upload. */
+    /** A file is about an upload, about marks, or about a correction. */
     private boolean hasFile(Row row, String name) {
         LabGrade grade = row.grade(name);
         return grade.isFinal()
                 && (row.choices().containsKey(name)
                         || Semester.isHunt(name)
                         || !grade.corrections().isEmpty())
-                && (format != ExportFormat.CLASSROOM50 || !row.choices().isEmpty());
+                && (hasUpload(row) || !format.describesOneUpload());
     }
 
     private String convert(Row row, String name, MarkSheets.Marks marks, ExportFormat.Context context) {

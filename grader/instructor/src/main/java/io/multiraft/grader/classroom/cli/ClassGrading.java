@@ -142,7 +142,7 @@ final class ClassGrading {
             if (code.isEmpty()) {
                 report(revision, "the stored code was changed or deleted; grade its download again");
             } else {
-                store(lab, revision, grader.tests().run(code, options, state.sandboxFor(options, "")));
+                store(lab, revision, grader.grade(code, options, state.sandboxFor(options, "")));
             }
         });
     }

@@ -76,7 +76,7 @@ final class ClassRegradeCommand extends Subcommand {
                     "the grader or the course has changed since this submission was graded, and the regrade uses today's;"
                             + " to grade as then, repeat this command in a clone of that time, with --results");
         }
-        SubmissionResult result = grader.tests().run(code, chosen, sandbox);
+        SubmissionResult result = grader.grade(code, chosen, sandbox);
         printLine("before  " + choice.result().map(SubmissionResult::summary).orElse("not graded yet"));
         printLine("now     " + result.summaryWithLayers());
         if (!result.isVerdict()) {

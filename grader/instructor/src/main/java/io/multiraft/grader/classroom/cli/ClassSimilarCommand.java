@@ -5,6 +5,7 @@ import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.similarity.SimilarPair;
 import io.multiraft.grader.classroom.similarity.SimilarityReport;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
@@ -13,6 +14,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -24,6 +26,8 @@ import picocli.CommandLine.Parameters;
 /** Lists submissions that share code. */
 @Command(name = "similar")
 final class ClassSimilarCommand extends Subcommand {
+    private static final int MAX_PLACES = 3;
+
     @Parameters(paramLabel = "ASSIGNMENT", descriptionKey = "LAB")
     private String lab;
 
@@ -49,9 +53,24 @@ final class ClassSimilarCommand extends Subcommand {
         Map<String, Student> students =
                 semester.rosterOf(lab).map(Roster::byKey).orElse(Map.of());
         UnaryOperator<String> who = name -> Objects.toString(students.get(name), name);
-        new SimilarityReport(choices, packages, LabHome.path(), top, who)
-                .lines()
-                .forEach(this::printLine);
+        SimilarityReport report = SimilarityReport.of(choices, packages, LabHome.path(), top);
+        report.mostSimilar().forEach(pair -> print(pair, who));
+        printLine("Compared pairs: " + report.comparedPairs() + ". Median similarity: "
+                + Math.round(100 * report.median()) + "%.");
+        if (!report.tooShort().isEmpty()) {
+            printLine("Not compared, because there is too little code: " + String.join(", ", report.tooShort()));
+        }
         return ExitCode.OK;
+    }
+
+    private void print(SimilarPair pair, UnaryOperator<String> who) {
+        String behaviour = pair.comparedTraces() == 0
+                ? ""
+                : "  (same behaviour in " + pair.sameTraces() + " of " + pair.comparedTraces() + " tests)";
+        printLine(String.format(Locale.ROOT, "%3.0f%%  ", 100 * pair.similarity()) + who.apply(pair.first())
+                + "  and  " + who.apply(pair.second()) + behaviour);
+        pair.places().stream()
+                .limit(MAX_PLACES)
+                .forEach(code -> printLine("      " + code.first() + "  =  " + code.second()));
     }
 }

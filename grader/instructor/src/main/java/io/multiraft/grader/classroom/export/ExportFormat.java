@@ -45,6 +45,11 @@ public enum ExportFormat {
         return this != CLASSROOM50 && this != PRAIRIELEARN;
     }
 
+    /** Whether the platform runs the export for one upload at a time, and describes that upload in the environment. */
+    public boolean describesOneUpload() {
+        return this == CLASSROOM50;
+    }
+
     /** Converts a final {@code grade} and its result. A format that shows the notes of a report also shows {@code note}. */
     public String convert(String student, String assignment, LabGrade grade, Optional<Text> note, Context context) {
         StudentReport report = grade.result() == null
@@ -66,11 +71,11 @@ public enum ExportFormat {
 
     private String convert(StudentReport report, String assignment, Context context) {
         return switch (this) {
-            case GRADESCOPE -> PlatformResults.gradescope(report);
-            case CLASSROOM50 -> PlatformResults.classroom50(report, assignment, context);
-            case PRAIRIELEARN -> PlatformResults.prairieLearn(report);
+            case GRADESCOPE -> GradescopeResults.text(report);
+            case CLASSROOM50 -> Classroom50Result.text(report, assignment, context);
+            case PRAIRIELEARN -> PrairieLearnResults.text(report);
             case JUNIT -> JUnitXml.text(report.report());
-            case CSV -> PlatformResults.csv(report);
+            case CSV -> TestsCsv.text(report);
         };
     }
 

@@ -4,7 +4,7 @@ package io.multiraft.grader.classroom.similarity;
 import java.util.Comparator;
 
 /** Lines of a file. */
-record LineRange(String file, int firstLine, int lastLine) {
+public record LineRange(String file, int firstLine, int lastLine) {
     static final Comparator<LineRange> IN_ORDER =
             Comparator.comparing(LineRange::file).thenComparing(LineRange::firstLine);
 
