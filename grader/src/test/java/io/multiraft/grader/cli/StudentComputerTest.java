@@ -118,7 +118,9 @@ class StudentComputerTest {
     void theUsersOptionsReplaceThoseOfTheLauncherThatTheyConflictWith() throws IOException {
         Result result = asStudent("LAB_JAVA_OPTS='-XX:+UseParallelGC -Xmx200m' ./lab cluster --version");
         assertThat(result.exitCode()).isZero();
-        assertThat(result.output()).startsWith("Multi-Raft labs ").hasLineCount(1);
+        assertThat(result.output())
+                .containsSubsequence("lab: Java refuses the usual options", "Multi-Raft labs ")
+                .hasLineCount(2);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.course.Hints;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -168,12 +167,11 @@ class PlantedBugsTest {
                         .fails(JOIN_AND_MOVE)
                         .opensAt("ConfigApplication.execute")
                         .opensAt("ConfigApplication.executeChange"),
-                new Row("the hint for an exception names no method of the run")
+                new Row("an exception is placed where it was thrown, not in the method of a rule")
                         .inReference("CommandValidator", "([bB]ucket\\S*) >= ", "$1 > ")
                         .fails(leavesAndMoves)
-                        .and(bug -> assertThat(Hints.forFinding(bug.outcome.cause(), "3B", leavesAndMoves)
-                                        .methodOfRule(leavesAndMoves))
-                                .isEmpty()),
+                        .quotes("where The ")
+                        .and(bug -> assertThat(bug.reportInOneLine()).doesNotContainPattern("where .* CommandValidator")),
                 new Row("a broken safety rule is not called wasted work")
                         .inReference("Client", "(?s)(void finish\\(.*?)context.cancelTimer\\(ATTEMPT_TIMER\\);", "$1")
                         .fails("aClientRetriesAfterEachTimeout")

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -108,7 +109,8 @@ public final class JavaOptions {
 
     /**
      * Returns the options with which {@code jar} starts. They are tried out, because a JVM that cannot start ends with
-     * the exit code of lost points. If they do not work together, only the necessary ones and the user's remain.
+     * the exit code of lost points. If they do not work together, only the necessary ones and the user's remain, and
+     * the user is told so.
      *
      * @throws IOException if Java does not start even then; the message says why
      */
@@ -125,29 +127,32 @@ public final class JavaOptions {
         }
         all.addAll(archive);
         all.addAll(necessary);
-        try {
-            tryOut(all, jar);
+        Optional<String> conflict = problemWith(all, jar);
+        if (conflict.isEmpty()) {
             return all;
-        } catch (IOException e) {
-            tryOut(necessary, jar);
-            return necessary;
         }
+        Optional<String> problem = problemWith(necessary, jar);
+        if (problem.isPresent()) {
+            throw new IOException(
+                    chosen().isEmpty()
+                            ? Text.format("files.java-cannot-start", problem.get())
+                            : Text.format("files.bad-java-options", problem.get()));
+        }
+        System.err.println("lab: " + Text.format("files.fewer-java-options", conflict.get()));
+        return necessary;
     }
 
-    private static void tryOut(List<String> options, Path jar) throws IOException {
+    /** What Java says if it does not start with these options. */
+    private static Optional<String> problemWith(List<String> options, Path jar) throws IOException {
         List<String> command = new ArrayList<>(List.of(executable(), "--dry-run"));
         options.stream().filter(option -> !option.contains("jdwp")).forEach(command::add); // it waits for a debugger
         command.addAll(List.of("-jar", jar.toString()));
         Process java = new ProcessBuilder(command).redirectErrorStream(true).start();
         java.getOutputStream().close();
         String output = new String(java.getInputStream().readAllBytes(), Charset.defaultCharset());
-        if (java.onExit().join().exitValue() != 0) {
-            String reason = String.join(": ", output.strip().lines().limit(2).toList());
-            throw new IOException(
-                    chosen().isEmpty()
-                            ? Text.format("files.java-cannot-start", reason)
-                            : Text.format("files.bad-java-options", reason));
-        }
+        return java.onExit().join().exitValue() == 0
+                ? Optional.empty()
+                : Optional.of(String.join(": ", output.strip().lines().limit(2).toList()));
     }
 
     /** The program {@code java} that runs this process. */

@@ -20,8 +20,8 @@ final class OutputCapture extends OutputStream {
     private static final int MAX_LINE_BYTES = 2_000;
     private static final int MAX_BYTES = 8 << 20;
 
-    /** Receives the output of the current thread; null if it is not captured. */
-    private static final ThreadLocal<LineSplitter> CURRENT_SPLITTER = new ThreadLocal<>();
+    /** Receives the output of the current thread; not bound if it is not captured. */
+    private static final ScopedValue<LineSplitter> CURRENT_SPLITTER = ScopedValue.newInstance();
 
     /** Splits the output of one thread into lines. */
     private static final class LineSplitter {
@@ -70,11 +70,9 @@ final class OutputCapture extends OutputStream {
     /** Runs {@code work} and passes each line that it prints on the calling thread to {@code sink}, which says whether it keeps it. */
     static <T> T capture(Predicate<String> sink, Supplier<T> work) {
         LineSplitter splitter = new LineSplitter(sink);
-        CURRENT_SPLITTER.set(splitter);
         try {
-            return work.get();
+            return ScopedValue.where(CURRENT_SPLITTER, splitter).call(work::get);
         } finally {
-            CURRENT_SPLITTER.remove();
             splitter.endOutput();
         }
     }
@@ -97,18 +95,19 @@ final class OutputCapture extends OutputStream {
     @Override
     public void write(int octet) throws IOException {
         passThrough.write(octet);
-        LineSplitter splitter = CURRENT_SPLITTER.get();
-        if (splitter != null) {
-            splitter.accept(octet);
+        if (CURRENT_SPLITTER.isBound()) {
+            CURRENT_SPLITTER.get().accept(octet);
         }
     }
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
         passThrough.write(bytes, offset, length);
-        LineSplitter splitter = CURRENT_SPLITTER.get();
-        for (int i = offset; splitter != null && i < offset + length; i++) {
-            splitter.accept(bytes[i]);
+        if (CURRENT_SPLITTER.isBound()) {
+            LineSplitter splitter = CURRENT_SPLITTER.get();
+            for (int i = offset; i < offset + length; i++) {
+                splitter.accept(bytes[i]);
+            }
         }
     }
 }

@@ -34,17 +34,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** Decides whether one change is a good bug: a test fails with a short story that shows the change and names its rule. */
+/**
+ * Decides whether one change of a student's code makes a good bug for a hunt. All of this must hold:
+ *
+ * <ol>
+ *   <li>The step loses points, no test ends in an exception, and no earlier step fails.
+ *   <li>The first failure of the report is easy to read: it has few events, and says more than that nothing has happened.
+ *   <li>The failures that are easy to read agree on the rule that is broken.
+ *   <li>In the run of one of them, the changed line runs, and the run then differs from that of the original code.
+ *   <li>No test shows that another rule, which the finding also allows, is broken instead.
+ * </ol>
+ */
 final class BugTrial {
     private static final int RANDOMIZED_RUNS = 1;
 
     /** So many tests run before their failures are judged. It is fixed, so that the bug does not depend on the computer. */
     private static final int BATCH = 4;
 
-    /** So many failures are repeated at most, to find a story that shows the change. */
-    private static final int MAX_STORIES = 3;
+    /** So many failures are repeated at most, to find a run in which the change makes a difference. */
+    private static final int MAX_COMPARED_RUNS = 3;
 
-    /** How long a trial looks for the first failure. Later kinds of tests are slower, and less clear. */
+    /** How long a trial looks for the first failure. Later kinds of tests are slower, and their failures are harder to read. */
     enum Effort {
         QUICK(TestKind.MODEL_BASED, 8),
         THOROUGH(TestKind.SCENARIO, 50);
@@ -100,11 +110,11 @@ final class BugTrial {
 
     /** The change as a bug, if it is a good one. */
     Optional<PlantedBug> run(Effort effort) {
-        if (!failsClearly(effort)) {
+        if (!failsInAReadableWay(effort)) {
             return Optional.empty();
         }
         Optional<PlantedBug> best = Optional.empty();
-        for (Failure failure : Iterables.limit(explainingFailures(), MAX_STORIES)) {
+        for (Failure failure : Iterables.limit(failuresAboutOneRule(), MAX_COMPARED_RUNS)) {
             Optional<Divergence> divergence = divergenceIn(failure);
             if (divergence.isPresent() && divergence.get().showsInTrace()) {
                 return bugWith(failure, divergence.get());
@@ -115,30 +125,30 @@ final class BugTrial {
         return best;
     }
 
-    /** The clear failures that name one of the primary failure's rules, the primary one first; none if they disagree. */
-    private List<Failure> explainingFailures() {
+    /** The readable failures that name one of the primary failure's rules, the primary one first; none if they disagree. */
+    private List<Failure> failuresAboutOneRule() {
         Failure primary = primaryFailure();
         Finding finding = primary.outcome().finding();
         Optional<BrokenRule> certain = ruleOf(primary);
         List<String> possible = certain.isPresent()
                 ? List.of(certain.get().rule().id())
                 : BrokenRule.possibleFor(finding, context.step());
-        List<Failure> explaining = new ArrayList<>();
+        List<Failure> agreeing = new ArrayList<>();
         Set<Rule> named = new HashSet<>();
         for (Failure failure : failures) {
             Rule rule = ruleOf(failure).map(BrokenRule::rule).orElse(null);
-            if (rule != null && isClear(failure) && (possible.isEmpty() || possible.contains(rule.id()))) {
-                explaining.add(failure.equals(primary) ? 0 : explaining.size(), failure);
+            if (rule != null && isEasyToRead(failure) && (possible.isEmpty() || possible.contains(rule.id()))) {
+                agreeing.add(failure.equals(primary) ? 0 : agreeing.size(), failure);
                 named.add(rule);
             }
         }
-        return named.size() == 1 || finding.rules().isEmpty() ? explaining : List.of();
+        return named.size() == 1 || finding.rules().isEmpty() ? agreeing : List.of();
     }
 
-    /** Empty unless the story of {@code failure} shows the change. */
+    /** Where the run of {@code failure} leaves that of the original code; empty if the change does not cause that. */
     private Optional<Divergence> divergenceIn(Failure failure) {
         QuickRuns.Recording changed = context.runs().record(failure, layers, ShownSource.STUDENT);
-        // isolated code is not recorded; but it cannot behave differently in the story unless the change has run
+        // isolated code is not recorded; but it cannot behave differently in this run unless the change has run
         if (changed.code().isPresent() && !hasRunIn(changed.code().get())) {
             return Optional.empty();
         }
@@ -150,7 +160,7 @@ final class BugTrial {
 
     private Optional<PlantedBug> bugWith(Failure failure, Divergence divergence) {
         BrokenRule broken = ruleOf(failure).orElseThrow();
-        if (breaksAlternative(broken)) {
+        if (breaksAnotherCandidateRule(broken)) {
             return Optional.empty();
         }
         return Optional.of(new PlantedBug(
@@ -169,13 +179,13 @@ final class BugTrial {
     }
 
     /** Runs the tests of the step. None may end in an exception, because that names a line. */
-    private boolean failsClearly(Effort effort) {
+    private boolean failsInAReadableWay(Effort effort) {
         ListMultimap<TestKind, TestCase> byKind = Multimaps.index(context.testsOfStep(), TestCase::kind);
         for (TestKind kind : TestKind.values()) {
             if (kind == TestKind.RANDOMIZED
                     && hasFailure()
-                    && explainingFailures().isEmpty()) {
-                return false; // these tests are slow, and have no short stories
+                    && failuresAboutOneRule().isEmpty()) {
+                return false; // these tests are slow, and their failures are never short
             }
             for (List<TestCase> batch : Lists.partition(byKind.get(kind), BATCH)) {
                 if (context.isOver().getAsBoolean() || (!hasFailure() && !effort.includes(kind))) {
@@ -185,7 +195,7 @@ final class BugTrial {
                 failures.addAll(batch.parallelStream()
                         .flatMap(test -> failure(test, effort).stream())
                         .toList());
-                if (hasFailure() && (failures.stream().anyMatch(BugTrial::hasCrashed) || !isClear(primaryFailure()))) {
+                if (hasFailure() && (failures.stream().anyMatch(BugTrial::hasCrashed) || !isEasyToRead(primaryFailure()))) {
                     return false;
                 }
                 if (hasFailure() && !hadFailure && belongsToEarlierStep()) {
@@ -216,18 +226,18 @@ final class BugTrial {
                 || failure.outcome().property() == Property.CRASH;
     }
 
-    private boolean isClear(Failure failure) {
+    private boolean isEasyToRead(Failure failure) {
         List<String> rules = failure.outcome().finding().rules();
         long rulesOfStep =
                 rules.stream().filter(context.step().rules()::contains).count();
         TestKind kind = failure.test().kind();
         // such a failure only says that nothing happened, or too much; but a model knows which request it is about
-        boolean isVague = switch (failure.outcome().property()) {
+        boolean namesOnlyASymptom = switch (failure.outcome().property()) {
             case LIVENESS -> rulesOfStep != 1 || (kind != TestKind.MODEL_BASED && kind != TestKind.TASK);
             case RPC_BUDGET -> kind != TestKind.MODEL_BASED;
             default -> false;
         };
-        return !isVague && StorySize.of(failure.result().failure()).isShort() && (rules.isEmpty() || rulesOfStep > 0);
+        return !namesOnlyASymptom && StorySize.of(failure.result().failure()).isShort() && (rules.isEmpty() || rulesOfStep > 0);
     }
 
     private Optional<BrokenRule> ruleOf(Failure failure) {
@@ -239,8 +249,8 @@ final class BugTrial {
                 failure.test().rules());
     }
 
-    private boolean hasRunIn(CodeSummary story) {
-        for (Listing.Method method : story.listing().methods()) {
+    private boolean hasRunIn(CodeSummary run) {
+        for (Listing.Method method : run.listing().methods()) {
             if (change.file().path().endsWith(method.path()) && method.source().containsKey(change.line())) {
                 return true;
             }
@@ -261,15 +271,15 @@ final class BugTrial {
                 .anyMatch(test -> failure(test, Effort.QUICK).isPresent());
     }
 
-    private boolean breaksAlternative(BrokenRule broken) {
+    private boolean breaksAnotherCandidateRule(BrokenRule broken) {
         return context.tests().parallelStream()
-                .filter(test -> isAboutAlternative(test, broken))
+                .filter(test -> checksAnotherCandidateRule(test, broken))
                 .flatMap(test -> failure(test, Effort.QUICK).stream())
                 .anyMatch(failure -> broken.isContradictedBy(failure.outcome().finding()));
     }
 
     /** A model-based test covers many rules, so its failure would not speak for any one of them. */
-    private static boolean isAboutAlternative(TestCase test, BrokenRule broken) {
+    private static boolean checksAnotherCandidateRule(TestCase test, BrokenRule broken) {
         return !test.hasRandomRuns() && !Collections.disjoint(test.rules(), broken.alternatives());
     }
 }
