@@ -12,6 +12,8 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.grader.watch.DesktopBrowser;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,7 +31,9 @@ final class ShowCommand extends Subcommand {
     public Integer call() {
         FailurePages pages = FailurePages.of(LabHome.path());
         Path page = words.isEmpty() ? pageOfLastFailure(pages) : pageOf(String.join(" ", words), pages);
-        CodeOfPage.noteOn(page, LabHome.path()).ifPresent(note -> err().println(Text.format("report.note", note)));
+        Stream.of(CodeOfPage.noteOn(page, LabHome.path()), FailurePages.noteOnLanguage(page))
+                .flatMap(Optional::stream)
+                .forEach(note -> err().println(Text.format("report.note", note)));
         String address = page.toUri().toString();
         boolean isOpened = !printOnly && DesktopBrowser.open(address);
         printLine(isOpened || printOnly ? address : Text.format("cli.open-page", address));

@@ -196,6 +196,9 @@ final class PageClaims {
         claim("describe.discards", (said, seen) -> hasLock(seen.before(), said.group("name")));
         claim("describe.unlocks", (said, seen) -> hasLock(seen.before(), ""));
         claim("page.more-changes", (said, seen) -> seen.event().has("facts"));
+        claim(
+                "page.rewrites",
+                (said, seen) -> seen.event().has("writes") && !seen.event().path("facts").has("value:" + said.group("key")));
         claim("page.unchanged", (said, seen) -> !seen.event().path("facts").has("value:" + said.group("key")));
         claim(
                 "page.not-served",

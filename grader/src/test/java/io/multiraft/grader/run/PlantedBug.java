@@ -15,6 +15,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ShownSource;
+import io.multiraft.grader.mutants.WrittenPage;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TextReport;
@@ -112,6 +113,11 @@ final class PlantedBug {
     /** The listed events and the message, in one line. */
     String story() {
         return String.join(" ", failure.shownStory()) + " " + outcome.message();
+    }
+
+    /** What the report names, but the page does not mark. */
+    List<String> gaps() {
+        return WrittenPage.parse(FileAccess.read(home.resolve(failure.picture()))).gaps(failure);
     }
 
     /** The address of the page. */

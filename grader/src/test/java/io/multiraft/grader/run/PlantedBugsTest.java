@@ -324,6 +324,9 @@ class PlantedBugsTest {
         return DynamicTest.stream(Stream.of(rows), row -> row.name, row -> {
             PlantedBug bug = analysis.apply(row.plant.apply(Files.createTempDirectory(folder, "student")));
             row.checks.forEach(check -> check.accept(bug));
+            if (bug.timeline != null) {
+                assertThat(bug.gaps()).isEmpty();
+            }
         });
     }
 

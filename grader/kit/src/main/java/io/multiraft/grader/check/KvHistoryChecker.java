@@ -18,6 +18,7 @@ import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -124,7 +125,7 @@ public final class KvHistoryChecker {
     }
 
     /** Checks that no token occurs twice and that each client's tokens are in the order in which it appended them. */
-    private static void checkTokens(String key, String value) {
+    private void checkTokens(String key, String value) {
         Set<String> found = new HashSet<>();
         Map<String, Long> lastNumbers = new HashMap<>();
         for (String token : tokens(value)) {
@@ -137,11 +138,13 @@ public final class KvHistoryChecker {
             Long previous = lastNumbers.put(client, number);
             if (!found.add(token)) {
                 throw exactlyOnceViolation(
-                        Text.of("history.appended-twice", token, key, clientOf(token)), describe(value));
+                        Text.of("history.appended-twice", token, key, clientOf(token)), describe(value))
+.about(writesOf(key, token));
             } else if (previous != null && previous > number) {
                 throw exactlyOnceViolation(
                         Text.of("history.appends-reordered", clientOf(token), token, key, client + "." + previous),
-                        describe(value, token + ";", client + "." + previous + ";"));
+                        describe(value, token + ";", client + "." + previous + ";"))
+.about(writesOf(key, token, client + "." + previous));
             }
         }
     }
@@ -163,16 +166,23 @@ public final class KvHistoryChecker {
     public void checkNoAppendIsLost(String key, Optional<String> value) {
         Collection<String> present = tokens(value.orElse(""));
         for (String token : acknowledgedTokens.getOrDefault(key, Set.of())) {
-            Violation.require(
-                    present.contains(token),
-                    Property.LINEARIZABILITY,
-                    Property.EXACTLY_ONCE,
-                    () -> value.isEmpty()
-                            ? Text.of("history.appended-key-lost", token, key, clientOf(token))
-                            : Text.sentences(
-                                    Text.of("history.append-lost", token, key, clientOf(token)),
-                                    describe(value.get())));
+            if (!present.contains(token)) {
+                Text facts = value.isEmpty()
+                        ? Text.of("history.appended-key-lost", token, key, clientOf(token))
+                        : Text.sentences(
+                                Text.of("history.append-lost", token, key, clientOf(token)), describe(value.get()));
+                throw new Violation(Property.LINEARIZABILITY, Property.EXACTLY_ONCE, facts).about(writesOf(key, token));
+            }
         }
+    }
+
+    /** The commands that have written one of the {@code wanted} tokens to {@code key}. */
+    private List<ClientCommand> writesOf(String key, String... wanted) {
+        return history.operations().stream()
+                .filter(each -> each.input().key().equals(key))
+                .filter(each -> !Collections.disjoint(tokens(each.input().value()), List.of(wanted)))
+                .map(each -> new ClientCommand(each.client(), each.callTime(), each.returnTime()))
+                .toList();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.multiraft.grader.check;
 
 import io.multiraft.grader.check.history.ExplainedHistory;
 import io.multiraft.grader.text.Text;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -15,6 +16,7 @@ public final class Violation extends RuntimeException {
     private final transient Finding finding;
     private final Property alsoViolated;
     private transient ExplainedHistory history;
+    private transient List<ClientCommand> commands = List.of();
 
     /** A violation of {@code property}; {@code facts} are whole sentences. The last one need not end with a period. */
     public Violation(Property property, Text facts) {
@@ -99,7 +101,21 @@ public final class Violation extends RuntimeException {
     /** Attaches the history of client operations whose results contradict each other. */
     public Violation withHistory(ExplainedHistory newHistory) {
         history = newHistory;
+        return about(newHistory.operations().stream()
+                .filter(each -> each.hasImpossibleResult() || each.isRelated())
+                .map(each -> new ClientCommand(each.client(), each.callTime(), each.returnTime()))
+                .toList());
+    }
+
+    /** Attaches the commands that the facts name. The trace and the page then have them, however long the run is. */
+    public Violation about(List<ClientCommand> named) {
+        commands = named;
         return this;
+    }
+
+    /** The commands that were attached; none if the check does not know them. */
+    public List<ClientCommand> commands() {
+        return commands;
     }
 
     /** The property that was violated. */

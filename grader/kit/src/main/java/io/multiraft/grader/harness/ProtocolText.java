@@ -71,7 +71,7 @@ public final class ProtocolText implements Describer {
                 .map(message -> message instanceof KvReply reply
                                 && transactionIn(envelope).isPresent()
                         ? TxnRequestText.of(reply, language)
-                        : text(envelope.from().text(), message) + confirmedIndex(envelope, message))
+                        : text(envelope.from().text(), message) )
                 .orElseGet(() -> Text.of(
                                 "result.invalid-bytes",
                                 envelope.payload().size(),
@@ -85,17 +85,6 @@ public final class ProtocolText implements Describer {
                 ? parse(envelope.method(), false, (envelope.isReply() ? envelope.request() : envelope).payload())
                         .flatMap(TxnRequestText::requestIn)
                 : Optional.empty();
-    }
-
-    /** For a successful AppendEntries reply, shows the match index, which is computed from the request. */
-    private String confirmedIndex(io.multiraft.grader.sim.Message envelope, Message message) {
-        if (!(message instanceof AppendEntriesReply reply) || !reply.getSuccess()) {
-            return "";
-        }
-        return parse(envelope.method(), false, envelope.request().payload())
-                .map(AppendEntriesRequest.class::cast)
-                .map(request -> " match=" + (request.getPrevLogIndex() + request.getEntriesCount()))
-                .orElse("");
     }
 
     private void learnService(io.multiraft.grader.sim.Message envelope) {

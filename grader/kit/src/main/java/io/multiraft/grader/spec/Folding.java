@@ -68,8 +68,8 @@ public record Folding(
         if (isShort(complete)) {
             return complete;
         }
-        Set<Text> essential = lastAboutEachSubject(sentences, facts);
-        essential.addAll(lastAboutEachSubject(repeated, facts));
+        Set<Text> essential = Story.lastAboutEachSubject(sentences, facts);
+        essential.addAll(Story.lastAboutEachSubject(repeated, facts));
         List<Text> events = new ArrayList<>();
         for (List<Text> parts : withResults) {
             events.add(Text.sentences(withoutSeries(parts, essential)));
@@ -96,15 +96,6 @@ public record Folding(
 
     private static boolean isShort(List<Text> events) {
         return events.size() <= MAX_EVENTS && Text.sentences(events).toString().split(" ", -1).length <= MAX_WORDS;
-    }
-
-    /** The set compares by identity, because earlier sentences may be equal. */
-    private static Set<Text> lastAboutEachSubject(List<Text> sentences, Text facts) {
-        Set<Text> last = Sets.newIdentityHashSet();
-        for (Predicate<Text> isAboutIt : new Finding(null, facts).subjects()) {
-            sentences.reversed().stream().filter(isAboutIt).findFirst().ifPresent(last::add);
-        }
-        return last;
     }
 
     private List<Text> introduced(List<Text> events) {

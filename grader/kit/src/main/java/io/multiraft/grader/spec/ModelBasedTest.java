@@ -114,7 +114,11 @@ public abstract class ModelBasedTest<S> {
     public final Consumer<Text> recordPreliminary(Text sentence) {
         int position = transcript.size();
         record(sentence);
-        return exact -> replace(position, transcript.get(position).replace(sentence, exact));
+        return exact -> {
+            if (position < transcript.size()) { // a repetition may have been removed since
+                replace(position, transcript.get(position).replace(sentence, exact));
+            }
+        };
     }
 
     private void replace(int position, Text exact) {

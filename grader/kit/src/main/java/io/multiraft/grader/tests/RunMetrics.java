@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests;
 
 import io.multiraft.grader.check.Costs;
+import io.multiraft.grader.sim.EventTimes;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
@@ -63,9 +64,10 @@ public final class RunMetrics {
         lastSimulation = null;
     }
 
-    /** Adds a simulation to the current run. */
+    /** Adds a simulation to the current run. The events of an earlier one explain no failure of this one. */
     void addSimulation(Simulation simulation) {
         simulations.add(simulation);
+        transcript = List.of();
         lastCall = null;
         lastSimulation = simulation;
     }
@@ -202,6 +204,11 @@ public final class RunMetrics {
     /** The words of {@link #sentences}. */
     public List<String> transcript() {
         return sentences().stream().map(Text::toString).toList();
+    }
+
+    /** When the events of the latest simulation in the last run have happened. */
+    public EventTimes lastEventTimes() {
+        return lastSimulation == null ? new EventTimes() : lastSimulation.eventTimes();
     }
 
     /** Virtual time of the latest simulation in the last run; 0 if there is none. */

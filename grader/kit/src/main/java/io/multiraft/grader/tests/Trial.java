@@ -99,6 +99,7 @@ public abstract class Trial {
         if (given.isEmpty()) {
             try {
                 input.inTest(context.metrics().test()).execute(this::register, isTraced());
+                context.metrics().setTranscript(List.of()); // these events have passed
             } finally {
                 input.path().ifPresent(path -> context.metrics().setShrinkPath(path.at(position)));
             }

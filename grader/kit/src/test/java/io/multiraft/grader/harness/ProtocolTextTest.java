@@ -48,7 +48,7 @@ final class ProtocolTextTest {
                         "AppendEntries n1 -> n2 term=2 prev=1@1 commit=1",
                         "AppendEntries reply n2 -> n1 term=2 success=false conflict=4@1");
         assertThat(exchange(method, request, "term: 2 success: true"))
-                .endsWith("AppendEntries reply n2 -> n1 term=2 success=true match=4");
+                .endsWith("AppendEntries reply n2 -> n1 term=2 success=true");
     }
 
     @Test

@@ -75,6 +75,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     private static final long VOTE_REQUEST_TIMEOUT_MICROS = 3_000_000;
 
     private final RaftMonitor monitor;
+    private final ScriptStory story;
     private final List<Address> members;
     private final List<ScriptedPeer> peers = new ArrayList<>();
     private long entriesPerCompaction;
@@ -99,8 +100,9 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     private final Multiset<Long> proposalTerms = HashMultiset.create();
 
     /** Boots the node in {@code simulation}, whose network must deliver messages in order. */
-    RaftNodeUnderTest(Simulation simulation, RaftFactory factory, int groupSize, boolean persistenceRequired) {
+    RaftNodeUnderTest(Simulation simulation, ScriptStory story, RaftFactory factory, int groupSize, boolean persistenceRequired) {
         super(simulation);
+        this.story = story;
         ReplicaGroup group = ReplicaGroup.createObserved(simulation, groupSize, persistenceRequired);
         this.members = group.servers();
         this.monitor = group.monitor();
@@ -476,11 +478,9 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     /** Proposes a command to the node; empty if it is not the leader. */
     public Optional<RaftHarness.ProposedEntry> propose(String command) {
         List<RaftHarness.ProposedEntry> accepted = new ArrayList<>();
-        simulation.submit(
-                NODE,
-                RaftHarness.PROPOSE,
-                ByteString.copyFromUtf8(command),
-                result -> RaftHarness.decodeProposedEntry(result).ifPresent(accepted::add));
+        ByteString bytes = ByteString.copyFromUtf8(command);
+        story.onProposal(bytes.size());
+        simulation.submit(NODE, RaftHarness.PROPOSE, bytes, result -> RaftHarness.decodeProposedEntry(result).ifPresentOrElse(accepted::add, () -> story.onRefusal(NODE)));
         simulation.runUntil(simulation.nowMicros() + 20_000, () -> !accepted.isEmpty());
         accepted.forEach(entry -> proposalTerms.add(entry.term()));
         return accepted.stream().findFirst();

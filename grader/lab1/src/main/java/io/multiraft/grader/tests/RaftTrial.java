@@ -60,7 +60,6 @@ public final class RaftTrial extends Trial {
     }
 
     private RaftCluster cluster(NetworkModel network, int size, long entriesPerCompaction) {
-        metrics.setTranscript(List.of()); // the events of an earlier script do not explain a failure of this group
         return new RaftCluster(newSimulation(network), raft, size, entriesPerCompaction, isPersistenceRequired());
     }
 
@@ -75,7 +74,7 @@ public final class RaftTrial extends Trial {
         ScriptStory story = new ScriptStory(simulation);
         simulation.addObserver(story); // before the oracles, so that it also tells the event that they reject
         metrics.setTranscript(story.sentences());
-        return new RaftNodeUnderTest(simulation, raft, groupSize, isPersistenceRequired());
+        return new RaftNodeUnderTest(simulation, story, raft, groupSize, isPersistenceRequired());
     }
 
     /** For steps 1E to 1G: {@code size} servers in a reliable network, of which the first {@code voters} are members. */

@@ -7,6 +7,7 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.spec.Story;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
@@ -32,6 +33,15 @@ import java.util.stream.IntStream;
 final class ScriptStory implements Observer {
     private static final int MAX_EVENTS = 7;
 
+    /** A server floods a peer if it sends it the same request this often within {@link #FLOOD_MICROS}. */
+    private static final int FLOOD_REQUESTS = 500;
+
+    private static final long FLOOD_MICROS = 100_000;
+    private static final String PROPOSAL = "raft-spec.proposes";
+
+    /** Equal requests in a row. */
+    private record Series(Message first, int count) {}
+
     /** The latest of each of these stays in the story, however long ago it was. */
     private static final List<String> TURNING_POINTS =
             List.of("raft.story.restarts", "raft.story.compacts", "raft.story.installs", "raft.story.installs-unsent");
@@ -53,6 +63,12 @@ final class ScriptStory implements Observer {
     /** For each server, who has last sent it a chunk of a snapshot. A restart keeps it, as it keeps the chunks. */
     private final Map<Address, Address> snapshotSenders = new HashMap<>();
 
+    private final Map<Address, Series> seriesByReceiver = new HashMap<>();
+
+    /** The sentence about the last proposal. */
+    private Optional<Text> proposal = Optional.empty();
+
+    private boolean hasFlood;
     private boolean isShortened;
 
     ScriptStory(Simulation simulation) {
@@ -109,6 +125,9 @@ final class ScriptStory implements Observer {
     private boolean isDispensable(int position) {
         Text sentence = sentences.get(position);
         List<Text> later = sentences.subList(position + 1, sentences.size());
+        if (Story.isEvidence(sentence)) {
+            return false;
+        }
         return TURNING_POINTS.contains(sentence.key())
                 ? later.stream().anyMatch(each -> each.has(sentence.key()))
                 : peers.stream()
@@ -121,6 +140,59 @@ final class ScriptStory implements Observer {
         if (repeatable.add(sentence)) {
             add(sentence);
         }
+    }
+
+    /** The test is about to propose a command. Of several in a row, the story has the last one. */
+    void onProposal(int bytes) {
+        if (!sentences.isEmpty() && sentences.getLast().key().equals(PROPOSAL)) {
+            sentences.removeLast();
+            isShortened = true;
+        }
+        proposal = Optional.of(Text.of(PROPOSAL, bytes));
+        add(proposal.get());
+    }
+
+    /** The server has not accepted that command. */
+    void onRefusal(Address server) {
+        add(Text.of("raft.story.refuses-command", server));
+    }
+
+    /** A flood ends the run at a limit that names no event, so the story itself says what the evidence is. */
+    private void noteFlood(Message request) {
+        Series series = seriesByReceiver.compute(
+                request.to(),
+                (_, known) -> known != null && continues(known.first, request)
+                        ? new Series(known.first, known.count + 1)
+                        : new Series(request, 1));
+        if (series.count == FLOOD_REQUESTS && !hasFlood) {
+            hasFlood = true;
+            proposal.ifPresent(this::markAsEvidence);
+            long millis = Math.ceilDiv(request.sentMicros() - series.first.sentMicros() + 1, 1_000);
+            add(Story.asEvidence(Text.of("raft.story.floods", request.from(), request.to(), FLOOD_REQUESTS, millis, describeRequest(request))));
+        }
+    }
+
+    private static boolean continues(Message first, Message request) {
+        return request.sentMicros() - first.sentMicros() < FLOOD_MICROS
+                && request.payload().equals(first.payload());
+    }
+
+    private void markAsEvidence(Text sentence) {
+        Text marked = Story.asEvidence(sentence);
+        simulation.replaceSentence(sentence, marked);
+        int position = sentences.lastIndexOf(sentence);
+        if (position >= 0) {
+            sentences.set(position, marked);
+        }
+    }
+
+    private static Text describeRequest(Message message) {
+        if (!message.methodName().equals("AppendEntries")) {
+            return Text.verbatim(message.methodName());
+        }
+        AppendEntriesRequest request = message.parse(AppendEntriesRequest.parser());
+        Text content = request.getEntriesCount() == 0 ? Text.of("raft.story.no-entries") : describeEntries(request);
+        return Text.of("raft.story.append-entries", content, entry(request.getPrevLogIndex(), request.getPrevLogTerm()));
     }
 
     @Override
@@ -154,6 +226,9 @@ final class ScriptStory implements Observer {
     @Override
     public void onSend(Message message) {
         peers.add(message.to().text());
+        if (!message.isReply()) {
+            noteFlood(message);
+        }
         if (message.isReply()) {
             describeReply(message).ifPresent(this::add);
         } else if (message.methodName().equals("RequestVote")) {

@@ -461,10 +461,11 @@ public class ServerGroup extends SystemUnderTest {
         return simulation.activityOf(members);
     }
 
-    /** The leader, the reachable servers, the commit index and the applied indices, in sentences. */
+    /** The leader, the reachable servers, and the indices that messages and applied entries have shown. */
     final Text state() {
         Text leadership = leader().map(leader -> Text.of("raft.reachable-leader", address(leader), termLedBy(leader)))
-                .orElse(Text.of("raft.no-reachable-leader"));
+                // a server without peers sends nothing that would show its role
+                .orElse(Text.of(size() == 1 ? "raft.only-one-server" : "raft.no-reachable-leader"));
         return Text.of("raft.group-state", leadership, reachableNames(), commitIndex(), group.appliedIndices());
     }
 }

@@ -52,6 +52,7 @@ public final class CallRecorder {
     private final Deque<View> latestViews = new ArrayDeque<>();
     private Recording recording = new Recording();
     private boolean isRecording;
+    private boolean isInspecting;
 
     /** The number of methods in progress that have no frame. */
     private int unrecordedDepth;
@@ -111,13 +112,33 @@ public final class CallRecorder {
 
     /** Ignores the code that {@code inspection} runs in the middle of an event. */
     public void ignoring(Runnable inspection) {
-        boolean wasRecording = isRecording;
-        isRecording = false;
-        try {
+        resultOf(() -> {
             inspection.run();
+            return true;
+        });
+    }
+
+    private <T> T resultOf(Supplier<T> inspection) {
+        boolean wasRecording = isRecording;
+        boolean wasInspecting = isInspecting;
+        isRecording = false;
+        isInspecting = true;
+        try {
+            return inspection.get();
         } finally {
             isRecording = wasRecording;
+            isInspecting = wasInspecting;
         }
+    }
+
+    /** Whether the code that is running was called only to inspect it. */
+    public boolean isInspecting() {
+        return isInspecting;
+    }
+
+    /** Like {@link #outsideOfEvents}, for a call with a result. */
+    public static <T> T inspect(Supplier<T> inspection) {
+        return Probes.RECORDER.get().resultOf(inspection);
     }
 
     /** Runs a call that only the grader makes, so that it belongs to no event. */

@@ -2,13 +2,17 @@
 package io.multiraft.grader.mutants;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.text.StoredText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** The content of the HTML page that shows a failed run. */
@@ -35,7 +39,8 @@ public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages
         }
     }
 
-    static WrittenPage parse(String html) {
+    /** Reads a page. */
+    public static WrittenPage parse(String html) {
         return new WrittenPage(data(html, "heading-data"), data(html, "timeline"), data(html, "messages"));
     }
 
@@ -57,6 +62,23 @@ public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages
             return timeline.path("keyEvents").isEmpty() ? Marks.NOTHING : Marks.EVENTS;
         }
         return heading.at("/evidence/values").isEmpty() ? Marks.NOTHING : Marks.VALUES;
+    }
+
+    /** What this page, or the list of events in the report of {@code failure}, lacks of the things that the report names. */
+    public List<String> gaps(GradeReport.Failure failure) {
+        boolean listsEvents = failure.schedule() == null;
+        List<Long> numbers = Stream.concat(
+                        failure.events().stream(), failure.firstMistake().map(Mistake::event).stream())
+                .toList();
+        List<String> gaps = new ArrayList<>(new MarkedEvidence(timeline)
+                .gaps(
+                        failure.message(),
+                        numbers,
+                        listsEvents ? StoredText.or(failure.texts().story(), failure.story()) : List.of()));
+        if (listsEvents) {
+            new ListedEvents(failure.story(), timeline).gaps(failure.facts().arguments()).ifPresent(gaps::addAll);
+        }
+        return gaps;
     }
 
     /** All texts that the page can show, except those of the code under test. */

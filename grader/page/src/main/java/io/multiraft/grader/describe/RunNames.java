@@ -75,6 +75,9 @@ public final class RunNames {
     /** For the first keys of the run, the ends of the values that were written to them. */
     private final SetMultimap<ByteString, ByteString> written = LinkedHashMultimap.create();
 
+    /** The same for their beginnings. */
+    private final SetMultimap<ByteString, ByteString> beginnings = LinkedHashMultimap.create();
+
     /** The latest commands, chunks and configurations on the network. */
     private final Set<Message> recent = new LinkedHashSet<>();
 
@@ -182,6 +185,7 @@ public final class RunNames {
     private void noteWrite(ByteString key, ByteString value) {
         if (written.containsKey(key) || written.keySet().size() < MAX_KEYS) {
             written.put(key, value.substring(Math.max(0, value.size() - SUFFIX_BYTES)));
+            beginnings.put(key, value.substring(0, Math.min(value.size(), SUFFIX_BYTES)));
         }
     }
 
@@ -193,6 +197,12 @@ public final class RunNames {
 
     Set<ByteString> keys() {
         return written.keySet();
+    }
+
+    /** Whether a stored {@code value} begins and ends with something written to {@code key}, so that it is not encoded. */
+    boolean consistsOfWrites(ByteString key, ByteString value) {
+        return couldBeValue(key, value)
+                && beginnings.get(key).stream().anyMatch(beginning -> !beginning.isEmpty() && value.startsWith(beginning));
     }
 
     /** Whether {@code value} ends with something that was written to {@code key}. */

@@ -4,15 +4,18 @@ package io.multiraft.grader.describe;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.ShownState;
 import io.multiraft.grader.text.Text;
+import io.multiraft.raft.StateMachine;
 import io.multiraft.service.StateReader;
 import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.StoredRecord;
+import io.multiraft.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -33,6 +36,7 @@ public final class ServerFacts {
 
     private final RunNames names;
     private Map<String, Fact> facts = Map.of();
+    private Map<ByteString, StoreFacts.Value> decoded = Map.of();
     private Map<ByteString, ByteString> values = Map.of();
     private TxnFacts transactions;
     private boolean isKnown;
@@ -84,6 +88,16 @@ public final class ServerFacts {
                 ? Optional.of(false)
                 : Optional.of(!Objects.equals(old.values.get(key), values.get(key)))
                         .filter(differs -> differs || values.containsKey(key)));
+    }
+
+    /** Whether {@code write} stores the record that {@code key} has now. The service may put a prefix before its key. */
+    public boolean isWrittenBy(ByteString key, WriteBatch.Put write) {
+        return Optional.ofNullable(decoded.get(key))
+                .flatMap(StoreFacts.Value::source)
+                .filter(stored -> write.keyspace().equals(StateMachine.KEYSPACE)
+                        && write.key().endsWith(stored.key())
+                        && write.value().equals(stored.value()))
+                .isPresent();
     }
 
     /**
@@ -145,14 +159,15 @@ public final class ServerFacts {
             }
             ToIntFunction<ByteString> bucketOf = key -> count > 0 ? Key2BucketID.of(key, count) : Fact.NO_BUCKET;
             if (!stored.equals(records) || keyCount != names.keys().size()) { // decoding is slow
-                values = new StoreFacts(store, stored, names).values(buckets.getGid() != 0);
+                decoded = new StoreFacts(store, stored, names).values(buckets.getGid() != 0);
+                values = Maps.transformValues(decoded, StoreFacts.Value::bytes);
                 transactions = new TxnFacts(stored, names);
-                factsOfValues = values.entrySet().stream()
+                factsOfValues = decoded.entrySet().stream()
                         .map(value -> new Fact(
                                 Fact.Kind.VALUE,
                                 Fact.idOfValue(names.key(value.getKey())),
                                 bucketOf.applyAsInt(value.getKey()),
-                                names.keyWithValue(value.getKey(), value.getValue())))
+                                describe(value.getKey(), value.getValue())))
                         .toList();
                 records = stored;
                 keyCount = names.keys().size();
@@ -176,6 +191,11 @@ public final class ServerFacts {
                     .forEach(all::add);
         }
         return all;
+    }
+
+    private String describe(ByteString key, StoreFacts.Value value) {
+        String words = names.keyWithValue(key, value.bytes());
+        return value.isStored() ? words : Text.format("describe.as-read", words);
     }
 
     private static List<Integer> scopesOf(StatusReply buckets) {

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Labs 2 and 4: the values of the keys that clients have written. The student's own store decodes them. */
+/** Labs 2 and 4: the values of the keys that clients have written. The student's own store finds and decodes them. */
 final class StoreFacts {
     private static final String KEYSPACE = "copy";
 
@@ -44,8 +44,21 @@ final class StoreFacts {
         }
     }
 
-    Map<ByteString, ByteString> values(boolean hasBuckets) {
-        Map<ByteString, ByteString> values = new LinkedHashMap<>();
+    /**
+     * The value of a key.
+     *
+     * @param source the record from which a get has read it; empty if that is not known
+     */
+    record Value(ByteString bytes, Optional<StoredRecord> source) {
+
+        /** If not, only the get of the code under test has said so, and it may be faulty. */
+        boolean isStored() {
+            return source.filter(stored -> stored.value().equals(bytes)).isPresent();
+        }
+    }
+
+    Map<ByteString, Value> values(boolean hasBuckets) {
+        Map<ByteString, Value> values = new LinkedHashMap<>();
         for (ByteString key : names.keys()) {
             (hasBuckets ? findInBucket(key) : get(ByteString.EMPTY, key)).ifPresent(value -> values.put(key, value));
         }
@@ -53,14 +66,14 @@ final class StoreFacts {
     }
 
     /** The student chooses the prefix of a bucket, so each one is tried that precedes the key in a record. */
-    private Optional<ByteString> findInBucket(ByteString key) {
+    private Optional<Value> findInBucket(ByteString key) {
         Set<ByteString> prefixes = new LinkedHashSet<>();
         for (ByteString stored : storedKeys) {
             prefixes.addAll(prefixesBefore(key, stored));
         }
         for (ByteString prefix : prefixes) {
-            Optional<ByteString> value = get(prefix, key);
-            if (value.isPresent() && names.couldBeValue(key, value.get())) {
+            Optional<Value> value = get(prefix, key);
+            if (value.isPresent() && names.couldBeValue(key, value.get().bytes())) {
                 return value;
             }
         }
@@ -83,18 +96,31 @@ final class StoreFacts {
         return names.keys().stream().anyMatch(other -> other.size() > key.size() && stored.endsWith(other));
     }
 
-    private Optional<ByteString> get(ByteString prefix, ByteString key) {
-        return ServerFacts.callCodeUnderTest(
-                        () -> server.get().apply(new View(new PrefixedStorage(copy, KEYSPACE, prefix)), key))
+    /** A record that has nothing but what clients have written is the value, whatever the get makes of it. */
+    private Optional<Value> get(ByteString prefix, ByteString key) {
+        View view = new View(new PrefixedStorage(copy, KEYSPACE, prefix), new ArrayList<>());
+        Optional<ByteString> returned = ServerFacts.callCodeUnderTest(() -> server.get().apply(view, key))
                 .flatMap(reply -> CommandText.parse(KvReply.parser(), reply))
                 .filter(reply -> reply.getErrorValue() == 0)
                 .map(KvReply::getValue);
+        Optional<StoredRecord> source = Optional.of(view.found)
+                .filter(found -> found.size() == 1)
+                .map(found -> new StoredRecord(prefix.concat(found.getFirst().key()), found.getFirst().value()));
+        return source.map(StoredRecord::value)
+                .filter(stored -> names.consistsOfWrites(key, stored))
+                .or(() -> returned)
+                .map(bytes -> new Value(bytes, source));
     }
 
-    private record View(PrefixedStorage records) implements StateReader {
+    /** {@code found} collects the records that are read. */
+    private record View(PrefixedStorage records, List<StoredRecord> found) implements StateReader {
         @Override
         public Optional<ByteString> get(ByteString key) {
-            return records.get(key);
+            Optional<ByteString> value = records.get(key);
+            value.map(bytes -> new StoredRecord(key, bytes))
+                    .filter(stored -> !found.contains(stored))
+                    .ifPresent(found::add);
+            return value;
         }
 
         @Override

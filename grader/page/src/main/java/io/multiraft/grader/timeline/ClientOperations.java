@@ -5,6 +5,7 @@ import com.google.common.base.Equivalence;
 import com.google.common.collect.Streams;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.multiraft.grader.check.ClientCommand;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.RunNames;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -61,8 +63,10 @@ final class ClientOperations {
     /** The command of each get and write, by the event of its call. */
     private final Map<Integer, KvCommand> commands = new HashMap<>();
 
-    /** The calls of the operations with which the checker compares a wrong result. */
-    private final Set<Integer> comparedCalls = new HashSet<>();
+    /** The calls of the commands that the check has attached to its finding. */
+    private final Set<Integer> namedCalls = new HashSet<>();
+
+    private boolean areCommandsAttached;
 
     private final KvOperations history = new KvOperations();
     private final RunNames names;
@@ -170,9 +174,6 @@ final class ClientOperations {
                         && known.lane() == lane
                         && known.order() == 0
                         && events.get(known.from()).time == each.callTime();
-                if (isSame && each.isRelated()) {
-                    comparedCalls.add(known.from());
-                }
                 if (isSame && (each.order() > 0 || each.hasImpossibleResult())) {
                     operations.set(i, known.explainedAs(each));
                     break;
@@ -203,30 +204,41 @@ final class ClientOperations {
         return commands.get(operation.from());
     }
 
-    /**
-     * The writes that a finding with these {@code arguments} is about: those that a wrong result is compared with or
-     * follows, and the latest ones whose key and value it names.
-     */
-    Stream<Operation> writesNamedIn(List<Argument> arguments) {
-        Set<String> named = stringsIn(arguments);
-        Stream<Operation> quoted = operations.reversed().stream()
-                .filter(each ->
-                        stringsIn(notationOf(each)).filter(named::contains).count() > 1)
-                .limit(MAX_RELATED);
-        return Streams.concat(
-                        quoted,
-                        operations.stream().filter(each -> comparedCalls.contains(each.from())),
-                        operations.stream()
-                                .filter(each -> each.problem() != null)
-                                .flatMap(wrong -> lastWriteBefore(wrong).stream()))
-                .filter(Operation::writes);
+    /** Finds the operations of the {@code commands} that a check has attached to its finding. */
+    void name(List<ClientCommand> commands, IntFunction<Integer> laneOfClient, List<Event> events) {
+        areCommandsAttached = !commands.isEmpty();
+        for (ClientCommand command : commands) {
+            Integer lane = laneOfClient.apply(command.client());
+            operations.stream()
+                    .filter(each -> Objects.equals(lane, each.lane()))
+                    .filter(each -> events.get(each.from()).time >= command.callMicros())
+                    .findFirst()
+                    .filter(each -> events.get(each.from()).time <= command.returnMicros())
+                    .ifPresent(each -> namedCalls.add(each.from()));
+        }
     }
 
-    /** The results of the operations with which the checker compares a wrong one. */
-    Stream<Integer> comparedResults() {
-        return operations.stream()
-                .filter(each -> comparedCalls.contains(each.from()))
-                .flatMap(each -> Stream.ofNullable(each.to()));
+    /** These operations. */
+    Stream<Operation> named() {
+        return operations.stream().filter(each -> namedCalls.contains(each.from()));
+    }
+
+    /**
+     * The writes that a finding with these {@code arguments} is about. Unless the check has attached its commands, these
+     * are the latest ones whose key and value it names, and those that a wrong result follows.
+     */
+    Stream<Operation> writesNamedIn(List<Argument> arguments) {
+        if (areCommandsAttached) {
+            return named().filter(Operation::writes);
+        }
+        Set<String> named = stringsIn(arguments);
+        Stream<Operation> quoted = operations.reversed().stream()
+                .filter(each -> stringsIn(notationOf(each)).filter(named::contains).count() > 1)
+                .limit(MAX_RELATED);
+        Stream<Operation> followed = operations.stream()
+                .filter(each -> each.problem() != null)
+                .flatMap(wrong -> lastWriteBefore(wrong).stream());
+        return Stream.concat(quoted, followed).filter(Operation::writes);
     }
 
     private static Set<String> stringsIn(List<Argument> arguments) {

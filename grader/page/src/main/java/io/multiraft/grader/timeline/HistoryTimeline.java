@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Shows a history of client operations on the same kind of page as a run. The only lanes are the clients. */
 public final class HistoryTimeline {
@@ -56,13 +58,17 @@ public final class HistoryTimeline {
         });
         addEvents();
         List<Timeline.Operation> operations = new ArrayList<>();
+        Set<Integer> keyEvents = new TreeSet<>();
         for (ExplainedOperation each : history.operations()) {
             int call = eventPositions.get(each.callIndex());
             operations.add(Timeline.Operation.of(lanes.get(each.client()), each.text(), call)
                     .between(call, eventPositions.get(each.returnIndex()))
                     .explainedAs(each));
+            if (each.isRelated()) {
+                keyEvents.addAll(operations.getLast().callAndReturn());
+            }
         }
-        List<Integer> keyEvents = Timeline.Operation.findAndMarkNonLinearizableOperation(operations, events);
+        keyEvents.addAll(Timeline.Operation.markImpossibleResults(operations, events));
         boolean hasLineNumbers = history.timeFormat() == TimeFormat.LINE_NUMBERS;
         return new Timeline(
                 clientLanes,
@@ -71,9 +77,7 @@ public final class HistoryTimeline {
                 List.of(),
                 operations,
                 List.of(),
-                List.of(),
-                keyEvents,
-                0,
+                List.of(), List.copyOf(keyEvents), 0,
                 hasLineNumbers);
     }
 

@@ -35,10 +35,12 @@ record NamedEvents(
         return Streams.concat(
                         Stream.ofNullable(events.getLast().cause),
                         wrongResults,
-                        operations.comparedResults(),
+                        
                         numberedIn(finding).stream(),
                         finding.facts().parts().flatMap(part -> applicationOfEntryIn(part).stream()),
-                        operations.writesNamedIn(finding.facts().arguments()).flatMap(this::executionsOf))
+                        operations.writesNamedIn(finding.facts().arguments())
+                                .flatMap(this::executionsOf)
+                                .flatMap(execution -> Stream.concat(Stream.of(execution), electionBefore(execution).stream())))
                 .toList();
     }
 
@@ -92,6 +94,20 @@ record NamedEvents(
                 ? Stream.of(Streams.findLast(applications.stream().filter(index -> index < result))
                         .orElse(result))
                 : effective.stream();
+    }
+
+    /** If another server has sent the wrong result: how the server of {@code execution} has become the leader. */
+    private Optional<Integer> electionBefore(int execution) {
+        Integer lane = events.get(execution).lane;
+        boolean hasOtherReplied = operations.operations().stream()
+                .filter(operation -> operation.problem() != null && operation.to() != null)
+                .flatMap(wrong -> Stream.ofNullable(events.get(wrong.to()).cause))
+                .anyMatch(reply -> !lane.equals(events.get(reply).lane)
+                        && laneOf(reply).group().equals(laneOf(execution).group()));
+        return IntStream.iterate(execution, index -> hasOtherReplied && index >= 0, index -> index - 1)
+                .filter(index -> lane.equals(events.get(index).lane) && events.get(index).hasMark(MarkKind.LEADER))
+                .boxed()
+                .findFirst();
     }
 
     private Lane laneOf(int index) {

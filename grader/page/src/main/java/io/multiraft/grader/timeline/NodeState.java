@@ -159,6 +159,20 @@ public final class NodeState {
         indexOfFacts = applied.getLast().index();
     }
 
+    /** Of an event that is left out: the mark of a new leader, if it has sent its first AppendEntries of a term. */
+    Optional<Timeline.Mark> newLeadershipIn(List<NodeEffect> effects) {
+        return effects.stream()
+                .flatMap(effect -> effect instanceof NodeEffect.Call call && call.method().endsWith("/AppendEntries")
+                        ? CommandText.parse(AppendEntriesRequest.parser(), call.payload()).stream()
+                        : Stream.empty())
+                .findFirst()
+                .filter(request -> request.getTerm() != leaderTerm)
+                .map(request -> {
+                    leaderTerm = request.getTerm();
+                    return new Timeline.Mark(MarkKind.LEADER, Text.format("page.becomes-leader", leaderTerm), leaderTerm, 0, 0, List.of());
+                });
+    }
+
     /** Gives {@code event} the state after events that are left out. Its marks mean nothing. */
     void catchUp(Event event, long nowMicros) {
         forget();
@@ -174,9 +188,11 @@ public final class NodeState {
         indexOfFacts = lastApplied();
     }
 
-    /** See {@link ReplicatedState#lackOfEffectOn}. */
-    Optional<Text> lackOfEffectOn(ByteString key) {
-        return replicated.lackOfEffectOn(key);
+    /** What is to be said about a write to {@code key} that has left its value as it was; empty for any other write. */
+    Optional<Description> unchangedValueOf(ByteString key, List<NodeEffect> effects) {
+        return replicated.hasRewritten(key, effects)
+                ? Optional.of(new Description(MarkKind.VALUE, Text.format("page.rewrites", names.key(key))))
+                : replicated.lackOfEffectOn(key).map(words -> new Description(MarkKind.IGNORED, words.shown()));
     }
 
     /** Names a command in the log of this server. */

@@ -22,9 +22,11 @@ import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
+import io.multiraft.storage.WriteBatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** What is known about the layers above Raft on a server: its buckets, and the {@link Fact}s of its replicated state. */
 final class ReplicatedState {
@@ -126,6 +128,14 @@ final class ReplicatedState {
 
     Optional<List<Fact>> facts() {
         return facts.current();
+    }
+
+    /** Whether a handler with these {@code effects} has stored the value that {@code key} already had. */
+    boolean hasRewritten(ByteString key, List<NodeEffect> effects) {
+        return facts.hasChanged(key).equals(Optional.of(false))
+                && effects.stream()
+                        .flatMap(effect -> effect instanceof NodeEffect.Write write ? write.batch().operations().stream() : Stream.empty())
+                        .anyMatch(operation -> operation instanceof WriteBatch.Put put && facts.isWrittenBy(key, put));
     }
 
     /** Says that the write to {@code key} which was just applied has had no effect; empty unless that can be seen. */

@@ -4,6 +4,7 @@ package io.multiraft.grader.timeline;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.multiraft.config.rpc.ConfigReply;
+import io.multiraft.grader.check.ClientCommand;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -208,7 +209,7 @@ final class SimulationRecorder implements RunRecorder {
                 .toList();
         // a start or a snapshot replaces the state, so a comparison says nothing about single writes
         boolean isReplaced = event.kind == EventKind.START || event.hasMark(MarkKind.SNAPSHOT);
-        subjects.addApplied(event, contents, key -> isReplaced ? Optional.empty() : state.lackOfEffectOn(key));
+        subjects.addApplied(event, contents, key -> isReplaced ? Optional.empty() : state.unchangedValueOf(key, effects));
         for (com.google.protobuf.Message content : contents) {
             if (content instanceof GroupCommand command && command.hasConfig()) {
                 bucketChanges.observe(eventIndex, command.getConfig());
@@ -326,6 +327,10 @@ final class SimulationRecorder implements RunRecorder {
 
     // ---- the middle of a long run ---------------------------------------------------------------------------------
 
+    boolean hasOmission() {
+        return omission.isPresent();
+    }
+
     void beginOmission(Text remark) {
         isOmitting = true;
         omission = Optional.of(omission.map(earlier -> Text.sentences(Text.verbatim(earlier), remark))
@@ -336,7 +341,7 @@ final class SimulationRecorder implements RunRecorder {
         operations.forgetPending(lane -> !nodeStates.containsKey(lane));
     }
 
-    /** Keeps only the calls and results of clients and, in lab 4, the writes and the changes of buckets. */
+    /** Keeps only the calls and results of clients, the new leaders and, in lab 4, the writes and the changes of buckets. */
     void afterOmittedHandler(SimNode node, List<NodeEffect> effects) {
         int lane = lane(node.address());
         for (NodeEffect effect : effects) {
@@ -345,6 +350,9 @@ final class SimulationRecorder implements RunRecorder {
                 recordEffect(node, lane, events.current(), effect);
             }
         }
+        Optional.ofNullable(nodeStates.get(lane))
+                .flatMap(state -> state.newLeadershipIn(effects))
+                .ifPresent(mark -> events.add(lane, EventKind.EARLIER, Text.format("page.not-recorded")).marks.add(mark));
         Optional.ofNullable(nodeStates.get(lane))
                 .flatMap(NodeState::shardStatus)
                 .ifPresent(known -> recordOmittedEntries(lane, bucketChanges.appliedIndexOf(known.getGid()), effects));
@@ -622,23 +630,29 @@ final class SimulationRecorder implements RunRecorder {
         Optional<ExplainedHistory> history =
                 thrown instanceof Violation violation ? violation.history() : Optional.empty();
         history.ifPresent(explained -> operations.explain(
-                explained.operations(), client -> laneNumbers.get(new Address("c" + client)), events.all()));
-        List<Integer> eventsOfNonLinearizableOperation =
-                Timeline.Operation.findAndMarkNonLinearizableOperation(operations.operations(), events.all());
+                explained.operations(), this::laneOfClient, events.all()));
+        List<Integer> impossible = Timeline.Operation.markImpossibleResults(operations.operations(), events.all());
+        List<ClientCommand> commands = thrown instanceof Violation violation ? violation.commands() : List.of();
+        operations.name(commands, this::laneOfClient, events.all());
         Finding finding =
                 thrown instanceof Violation violation ? violation.finding() : new Finding(Property.CRASH, Text.EMPTY);
         Set<Integer> found = new TreeSet<>(omission.isEmpty() ? transactions.mark(finding) : List.of());
-        if (!eventsOfNonLinearizableOperation.isEmpty()) {
-            found.addAll(eventsOfNonLinearizableOperation);
-            operations.operations().stream()
-                    .filter(operation -> operation.problem() != null)
-                    .flatMap(wrong -> operations.lastWriteBefore(wrong).stream())
-                    .forEach(write -> found.addAll(write.callAndReturn()));
+        found.addAll(impossible);
+        operations.named().forEach(command -> found.addAll(command.callAndReturn()));
+        if (!impossible.isEmpty()) {
             return List.copyOf(found);
         }
         List<Integer> numbered = namedEvents(lanes).numberedIn(finding);
         found.addAll(numbered);
         Optional<Timeline.Operation> blamed = wrongOperation(finding, noticed.isPresent());
+        if (!commands.isEmpty()) { // the check knows its commands, so none are guessed from their values
+            noticed.ifPresent(found::add);
+            blamed.ifPresent(wrong -> {
+                operations.blame(wrong, events.all());
+                found.addAll(wrong.callAndReturn());
+            });
+            return List.copyOf(found);
+        }
         // without a key, a value in the finding also fits commands that have nothing to do with the wrong one
         if (blamed.isEmpty()
                 || !scriptedRequests.isEmpty()
@@ -665,6 +679,10 @@ final class SimulationRecorder implements RunRecorder {
                     });
         }
         return List.copyOf(found);
+    }
+
+    private Integer laneOfClient(int client) {
+        return laneNumbers.get(new Address("c" + client));
     }
 
     private Optional<Timeline.Operation> wrongOperation(Finding finding, boolean hasEventFailed) {

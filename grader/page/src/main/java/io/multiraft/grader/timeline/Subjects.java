@@ -6,6 +6,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.multiraft.grader.describe.Description;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.describe.TxnFacts;
@@ -58,9 +59,9 @@ final class Subjects {
     /**
      * {@code event} applies log entries with these {@code contents}.
      *
-     * @param lackOfEffect says for a key that its write has had no effect
+     * @param unchanged says for a key that its write has changed nothing, and whether it was executed
      */
-    void addApplied(Event event, List<Message> contents, Function<ByteString, Optional<Text>> lackOfEffect) {
+    void addApplied(Event event, List<Message> contents, Function<ByteString, Optional<Description>> unchanged) {
         event.commands.clear();
         for (Message content : contents) {
             add(event, content);
@@ -73,11 +74,13 @@ final class Subjects {
                 .filter(command -> command.getOperation() != Operation.GET)
                 .map(KvCommand::getKey)
                 .distinct()
-                .forEach(key -> lackOfEffect
-                        .apply(key)
-                        .ifPresentOrElse(
-                                words -> event.mark(MarkKind.IGNORED, words.shown()),
-                                () -> event.writtenKeys.add(nameOf(key))));
+                .forEach(key -> {
+                    Optional<Description> remark = unchanged.apply(key);
+                    remark.ifPresent(words -> event.mark(words.kind(), words.text()));
+                    if (remark.filter(words -> words.kind() == MarkKind.IGNORED).isEmpty()) {
+                        event.writtenKeys.add(nameOf(key));
+                    }
+                });
         event.hasNoEffect =
                 !contents.isEmpty() && event.commands.size() == contents.size() && event.writtenKeys.isEmpty();
     }

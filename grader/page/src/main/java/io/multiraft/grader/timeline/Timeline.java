@@ -442,28 +442,18 @@ public record Timeline(
                     writes);
         }
 
-        /**
-         * Adds a mark to the event with the impossible result. Returns the events that show the contradiction: the call
-         * and the return of this operation, and those of the last operation in the longest linearization. Returns an
-         * empty list if all results are possible.
-         */
-        static List<Integer> findAndMarkNonLinearizableOperation(List<Operation> operations, List<Event> events) {
-            Set<Integer> keyEvents = new TreeSet<>();
+        /** Adds a mark to the event of each impossible result. Returns the calls and the returns of these operations. */
+        static List<Integer> markImpossibleResults(List<Operation> operations, List<Event> events) {
+            List<Integer> marked = new ArrayList<>();
             for (Operation each : operations) {
                 if (each.problem != null) {
                     Event result = events.get(each.to == null ? each.from : each.to);
                     result.marks.removeIf(mark -> mark.kind() == MarkKind.RESULT);
                     result.mark(MarkKind.REFUSAL, Text.format("page.impossible-result", each.text, each.problem));
-                    keyEvents.addAll(each.callAndReturn());
+                    marked.addAll(each.callAndReturn());
                 }
             }
-            if (!keyEvents.isEmpty()) {
-                operations.stream()
-                        .filter(each -> each.order > 0)
-                        .max(Comparator.comparingInt(Operation::order))
-                        .ifPresent(last -> keyEvents.addAll(last.callAndReturn()));
-            }
-            return new ArrayList<>(keyEvents);
+            return marked;
         }
 
         /** The event with the call and, if there is a result, the event with the result. */

@@ -11,6 +11,7 @@ import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.GivenCode;
 import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.CallRecorder;
 import io.multiraft.grader.probe.ProbeTable;
 import io.multiraft.grader.sim.Message;
@@ -215,8 +216,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
 
     @Override
     public void record(TraceRecord line) {
-        if (isInspecting
-                || (isOmitting
+        if (isInspecting || (calls.isInspecting() && line.kind().equals("prints")) || (isOmitting
                         && !isDirect
                         && (line.kind().equals("step") || line.kind().equals("prints")))) {
             return;
@@ -249,8 +249,8 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         if (isOmitting) {
             long first = simulation.eventCount();
             long last = omitted.nextRecorded(first) - 1;
-            boolean isSecondGap = omitted.shown() > 0 && first > omitted.shown() && omitted.contains(omitted.from());
-            Text remark = Text.of(isSecondGap ? "page.also-omitted" : "page.middle-omitted", first, last);
+            
+            Text remark = Text.of(lastSimulation.hasOmission() ? "page.also-omitted" : "page.middle-omitted", first, last);
             trace.record(new TraceRecord(
                     simulation.nowMicros(), simulation.eventCount(), "-", "omitted", remark.toString()));
             lastSimulation.beginOmission(remark);
@@ -300,8 +300,8 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
 
     @Override
     public void onSentence(Text sentence) {
-        if (isComplete() && !isOmitting) {
-            described.add(sentence);
+        if (isComplete()) {
+            described.add(sentence, isOmitting);
         }
     }
 
@@ -351,12 +351,36 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         mistake = diagnosis.flatMap(found -> analysis.mistakeIn(found, finding.get(), wasThrownByEvent(thrown.get())));
         thrown.ifPresent(failure -> {
             described.finish();
-            reportedEvents.addAll(described.lastAboutEachSubject(new Finding(null, RunAnalysis.subjectsOf(failure))));
+            reportedEvents.addAll(described.findEvidence(RunAnalysis.subjectsOf(failure), mistake, causesIn(timeline)));
             NamedEvents named = lastSimulation.namedEvents(timeline.lanes());
             reportedEvents.addAll(named.in(finding.get()));
             reportedEvents.addAll(named.in(finding.get().cause(mistake)));
         });
         return timeline;
+    }
+
+    /** The event that has done what is wrong, and the one that has proposed its entry; none if it is not known. */
+    private List<Integer> causesIn(Timeline timeline) {
+        RecordedRun run = codeOfSimulation.join(timeline);
+        return diagnosis
+                .flatMap(found -> found.wrongAction()
+                        .flatMap(wrong -> wrong.event().position())
+                        .or(found::origin))
+                .stream()
+                .flatMap(index -> Stream.concat(
+                        Stream.of(index),
+                        run.causeOf(index).filter(_ -> run.event(index).hasMark(MarkKind.APPLY)).stream()))
+                .toList();
+    }
+
+    /** The {@code lines} that the test has left of the finished run, with all its evidence; empty if it has told none. */
+    public Optional<List<Text>> storyOf(List<Text> lines) {
+        return isDirect || finding.isEmpty() ? Optional.empty() : described.story(lines);
+    }
+
+    /** The numbers of the events of that evidence, and of the first wrong action. Some may have been omitted. */
+    public List<Long> evidence() {
+        return Stream.concat(mistake.map(Mistake::event).stream(), isDirect ? Stream.empty() : described.numbersOfEvidence()).toList();
     }
 
     /** The first wrong action of the finished run. */

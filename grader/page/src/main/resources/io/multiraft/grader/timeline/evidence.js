@@ -60,6 +60,9 @@ export function valuesOfType(heading, type) {
   ];
 }
 
+/** @type {Set<string>} the `words` of the folds that the reader has opened. The tables are drawn anew for each event. */
+const openedFolds = new Set();
+
 /**
  * One row in place of several, which says how many they are. A click shows them.
  *
@@ -67,10 +70,13 @@ export function valuesOfType(heading, type) {
  * @param {string} words the key of a message with the parameter `count`
  */
 function foldedRows(rows, words) {
-  if (rows.length <= 1) return rows;
+  if (rows.length <= 1 || openedFolds.has(words)) return rows;
   const button = html('button', { class: 'plain' }, say(words, { count: rows.length }));
   const fold = html('tr', { class: 'earlier' }, html('td', { colspan: rows[0].childElementCount }, button));
-  fold.addEventListener('click', () => fold.replaceWith(...rows));
+  fold.addEventListener('click', () => {
+    openedFolds.add(words);
+    fold.replaceWith(...rows);
+  });
   return [fold];
 }
 

@@ -37,7 +37,18 @@ export function fitted(text, width, font) {
 }
 
 /**
- * The text in at most `maxLines` lines, which end at a blank if there is one nearby. Only the last one can be cut off.
+ * The last place up to `limit` at which a line may end; 0 if there is none. Chinese has no blanks, and may end anywhere.
+ *
+ * @param {string} text
+ * @param {number} limit
+ */
+function endOfLine(text, limit) {
+  const breaks = text.slice(0, limit + 1).matchAll(/(?= )|(?<=\p{sc=Han})(?![，。：；）”])|(?=\p{sc=Han})/gu);
+  return [...breaks].findLast(({ index }) => index <= limit)?.index ?? 0;
+}
+
+/**
+ * The text in at most `maxLines` lines, which end between two words. Only the last one can be cut off.
  *
  * @param {string} text
  * @param {number} width pixels
@@ -48,8 +59,8 @@ export function fitted(text, width, font) {
 function linesOf(text, width, font, maxLines) {
   const line = fitted(text, width, font);
   if (line === text || line === '' || maxLines === 1) return [line];
-  const blank = line.lastIndexOf(' ');
-  const end = blank > line.length / 2 ? blank : line.length - 1;
+  const end = endOfLine(text, line.length - 1);
+  if (end === 0) return [line];
   return [text.slice(0, end), ...linesOf(text.slice(end).trimStart(), width, font, maxLines - 1)];
 }
 

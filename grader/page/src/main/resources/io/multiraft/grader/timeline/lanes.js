@@ -11,6 +11,8 @@ const TIME_WIDTH = 78;
 const NETWORK_WIDTH = 26;
 const BUCKET_STRIP_WIDTH = 11;
 const MAX_ARROWS = 300;
+/** The cross of a lost message is this share of a lane before its receiver, and so nearer to it than to any other node. */
+const LOSS_BEFORE_RECEIVER = 0.35;
 
 /** The lanes get this share of the width, and the labels the rest. */
 const SHARE_OF_LANES = 0.4;
@@ -31,7 +33,7 @@ export class Lanes {
    * @param header shows the names of the lanes
    * @param scroller scrolls the diagram
    * @param actions `select(event)`, `open(fold)` and `toggle(lane)`; if the rows have groups, also `toggleGroup(name)`
-   *   `headline(event)`, and `numberOf(event)`, which is 0 unless the event is marked
+   *   `headline(event)`, and `letterOf(event)`, which is undefined unless the event is marked
    * @param sizes other values for `rowHeight`, `timeWidth`, `networkWidth` and `share`
    */
   constructor(run, rows, chain, header, scroller, actions, sizes = {}) {
@@ -376,7 +378,7 @@ export class Lanes {
     else if (event === undefined) classes.push(message.lost === undefined && message.event === this.run.events.at(-1).cause ? 'violation' : 'in-flight');
     const title = svg('title', {}, `${Run.kindOf(message)} ${this.run.nameOf(message.from)} → ${this.run.nameOf(message.to)}: ${message.text ?? ''}${event === undefined ? ` (${message.lost ?? say('run-ended')})` : ''}`);
     if (isLost) {
-      const x = x1 + Math.sign(x2 - x1) * Math.min(Math.abs(x2 - x1) / 2, 60);
+      const x = x2 - Math.sign(x2 - x1) * this.laneWidth * LOSS_BEFORE_RECEIVER;
       const y = y1 + this.rowHeight * 0.45;
       return svg('g', { class: classes.join(' ') }, title, svg('path', { d: `M${x1},${y1}L${x},${y}` }), svg('path', { class: 'cross', d: `M${x - 4},${y - 4}l8,8m0,-8l-8,8` }));
     }
@@ -433,11 +435,11 @@ export class Lanes {
   /** The labels have a column of their own, so that no arrow runs through them. */
   #drawLabel(index, y) {
     const { lane } = this.run.events[index];
-    const number = this.actions.numberOf?.(index);
-    const name = (number ? `${number}. ` : '') + (lane === undefined ? '' : `${this.run.nameOf(lane)}  `);
+    const letter = this.actions.letterOf?.(index);
+    const name = (letter ? `${letter}. ` : '') + (lane === undefined ? '' : `${this.run.nameOf(lane)}  `);
     const bold = `600 ${this.font}`;
     const width = this.lanesEnd - this.labelX - widthOf(`${name}    `, this.font);
-    const isMarked = this.run.events[index].repeats || number;
+    const isMarked = this.run.events[index].repeats || letter;
     const maxLines = this.rowHeight < 2 * LINE_HEIGHT ? 1 : 2;
     if (isMarked || widthOf(this.run.outcome(index), bold) > width) {
       const lines = wrapped(isMarked ? this.actions.headline(index) : this.run.outcome(index), this.run.resultOf(index), width, bold, maxLines);

@@ -21,11 +21,29 @@ import { say } from './messages.js';
 
 /** Earlier commands of a table are folded. */
 const SHOWN_COMMANDS = 4;
+/** A shared beginning with more characters is left out, but never these last characters of a value. */
+const LONG_VALUE = 6;
+const SHOWN_END_OF_VALUE = 8;
 
 /** @param {Operation} operation */
 export function operationText({ text, result, to }) {
   if (result) return `${text} → ${result}`;
   return to === undefined ? `${text} (${say('no-result')})` : text;
+}
+
+/**
+ * A value without the beginning that it shares with the one before it, because an append changes only its end.
+ *
+ * @param {string} value
+ * @param {string} previous
+ */
+function changedPart(value, previous) {
+  let equal = 0;
+  while (equal < value.length && value[equal] === previous[equal]) equal++;
+  // values that are shortened have a gap in the middle, after which they may differ only in where the gap ends
+  const shared = Math.max(equal, value.startsWith(previous.slice(0, LONG_VALUE)) ? value.lastIndexOf('…') : 0);
+  const start = Math.min(shared, value.lastIndexOf('"') - SHOWN_END_OF_VALUE);
+  return start > LONG_VALUE ? `"…${value.slice(start).replace(/^…/, '')}` : value;
 }
 
 /**
@@ -54,6 +72,8 @@ export function wrongResultSection(run, index, select) {
   const timeOf = (/** @type {number | undefined} */ event) =>
     event === undefined ? '' : run.timeText(run.events[event].time, 4);
   const hasTimes = run.events[wrong.to ?? wrong.from].time > 0; // in some tests, no time passes
+  const valueAfter = (/** @type {Operation} */ each) =>
+    changedPart(each.stateAfter ?? '', order[order.indexOf(each) - 1]?.stateAfter ?? '');
   const row = (/** @type {Operation} */ each) =>
     html(
       'tr',
@@ -65,7 +85,11 @@ export function wrongResultSection(run, index, select) {
       html('td', {}, run.nameOf(each.lane)),
       html('td', {}, html('button', { class: 'plain' }, operationText(each))),
       order.length
-        ? html('td', { title: each.problem }, each.problem ? say('column-impossible') : each.stateAfter)
+        ? html(
+            'td',
+            { class: 'afterwards', title: each.problem ?? each.stateAfter },
+            each.problem ? say('column-impossible') : valueAfter(each),
+          )
         : html('td', { class: 'times' }, hasTimes ? `${timeOf(each.from)} – ${timeOf(each.to)}` : ''),
     );
   const rows = [...earlier, wrong].map(row);

@@ -48,13 +48,13 @@ export function originButton(name, node, { origin, isCertain }, label) {
 /**
  * Calls `answer` for each click on a row with such a button, unless the user is selecting its text.
  *
- * @param {(question: FieldQuestion) => void} answer
+ * @param {(question: FieldQuestion, usesMouse: boolean) => void} answer
  */
 export function onFieldClick(answer) {
-  document.addEventListener('click', ({ target }) => {
+  document.addEventListener('click', ({ target, detail }) => {
     const button = target instanceof Element ? target.closest('tr')?.querySelector('.origin-link') : undefined;
     if (button && (button === target || getSelection()?.isCollapsed)) {
-      answer(JSON.parse(button.getAttribute('data-question') ?? ''));
+      answer(JSON.parse(button.getAttribute('data-question') ?? ''), detail > 0);
     }
   });
 }

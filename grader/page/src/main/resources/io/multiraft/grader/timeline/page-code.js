@@ -21,12 +21,13 @@ export class PageCode {
     this.button.hidden = !this.exists;
     this.button.addEventListener('click', ({ detail }) => detail < 2 && this.toggle());
     this.toggle();
-    onFieldClick(({ name, origin, isCertain }) => this.#showOrigin(name, origin, isCertain));
-    this.panel.addEventListener('click', ({ target }) => {
+    onFieldClick(({ name, origin, isCertain }, usesMouse) => this.#showOrigin(name, origin, isCertain, usesMouse));
+    this.panel.addEventListener('click', ({ target, detail }) => {
       const { reads, origin } = target instanceof HTMLElement ? target.dataset : {};
       if (!reads) return;
       const index = run.events.findIndex((/** @type {{anchor?: number}} */ { anchor }) => anchor === Number(origin));
-      this.#showOrigin(reads, Math.max(0, index), index >= 0); // a page may lack the beginning of its run
+      // a page may lack the beginning of its run
+      this.#showOrigin(reads, Math.max(0, index), index >= 0, detail > 0);
     });
   }
 
@@ -34,10 +35,12 @@ export class PageCode {
    * @param {string} field
    * @param {number} origin
    * @param {boolean} isCertain
+   * @param {boolean} usesMouse if so, the arrow keys go on moving through the events; otherwise they scroll the code
    */
-  #showOrigin(field, origin, isCertain) {
+  #showOrigin(field, origin, isCertain, usesMouse) {
     this.select(origin);
     if (this.exists) markOrigin(this.panel, field, isCertain);
+    if (usesMouse) document.getElementById('diagram')?.focus({ preventScroll: true });
   }
 
   toggle() {

@@ -61,9 +61,10 @@ function chooseLevel() {
 
 /**
  * Shows an event, or a call of a test without a network.
- * @param how the kind of `step` that leads there (see `PageAddress`), its `position` in the diagram, and a `note`
+ * @param how the kind of `step` that leads there (see `PageAddress`), its `position` in the diagram, a `note`, and
+ *   `keepsPanel` if the reader has clicked in the panel, which then stays where it is scrolled to
  */
-function select(index, { step, position, note } = {}) {
+function select(index, { step, position, note, keepsPanel } = {}) {
   if (index === undefined || !run.events[index]) return;
   selected = index;
   if (hasDiagram) rows.show(index, step === 'load' || step === 'filter');
@@ -73,9 +74,9 @@ function select(index, { step, position, note } = {}) {
   lanes.layout();
   lanes.reveal(index, position);
   const isAboutResult = run.keyEvents.includes(index) || run.operationAt(index) || run.events[index].kind === 'end';
-  const tables = [isAboutResult && wrongResultSection(run, index, select), logComparison(run, heading, index), bucketOwners(run, heading, index, subject?.bucket), scriptedLogs(run, heading, index)];
+  const tables = [isAboutResult && wrongResultSection(run, index, (row) => select(row, { keepsPanel: true })), logComparison(run, heading, index), bucketOwners(run, heading, index, subject?.bucket), scriptedLogs(run, heading, index)];
   showEvent(byId('panel'), run, index, select, { tables: tables.filter(Boolean), subject: subject ?? namedSubject, note });
-  if (step !== 'arrow') byId('panel').scrollTop = 0; // with the arrow keys, a reader can watch one field
+  if (step !== 'arrow' && !keepsPanel) byId('panel').scrollTop = 0; // with the arrow keys, a reader can watch one field
   code.showEvent(index);
   byId('marked').querySelectorAll('[data-marked]').forEach((link) => (link.ariaCurrent = String(Number(link.dataset.marked) === index)));
   showMatches();
@@ -163,11 +164,21 @@ function find(direction) {
 
 // ---- heading -----------------------------------------------------------------------------------------------------------
 
-/** A button for each marked event, with the number that its row has in the diagram. */
+/**
+ * Marked events have letters, because the events in the heading and in the report have numbers. AA follows Z.
+ * @param {number} position
+ * @returns {string}
+ */
+function letterAt(position) {
+  const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ';
+  return (position < letters.length ? '' : letterAt(Math.floor(position / letters.length) - 1)) + letters[position % letters.length];
+}
+
+/** A button for each marked event, with the letter that its row has in the diagram. */
 function showMarkedEvents() {
   const buttons = run.keyEvents.map((index, position) => {
     const title = say('event-of', { actor: run.actorOf(index), words: headline(run, index) });
-    return html('button', { 'data-marked': index, title, onclick: () => select(index) }, String(position + 1));
+    return html('button', { 'data-marked': index, title, onclick: () => select(index) }, letterAt(position));
   });
   if (buttons.length) byId('marked').append(`${say('label-marked')} `, ...buttons);
 }
@@ -181,6 +192,13 @@ function foldHeading(isFolded) {
 function toggleHeading() {
   foldHeading(!byId('heading').classList.contains('folded'));
   writeAddress('filter');
+  keepSelectionInSight();
+}
+
+/** The heading takes its room from the diagram. */
+function keepSelectionInSight() {
+  lanes?.layout();
+  lanes?.reveal(selected);
 }
 
 function showHeading() {
@@ -331,7 +349,7 @@ function connectDiagram() {
       byId('lanes').querySelector(`[data-group="${group}"]`)?.focus();
     },
     headline: (index) => headline(run, index),
-    numberOf: (index) => run.keyEvents.indexOf(index) + 1,
+    letterOf: (index) => (run.keyEvents.includes(index) ? letterAt(run.keyEvents.indexOf(index)) : undefined),
   }, { rowHeight: 28, timeWidth: 54, networkWidth: 16 });
   fillFilters();
   showMarkedEvents();
@@ -344,6 +362,7 @@ function connectDiagram() {
   byId('next-match').addEventListener('click', () => find(1));
   byId('zoom-in').addEventListener('click', () => zoom(1.25));
   byId('zoom-out').addEventListener('click', () => zoom(0.8));
+  byId('heading').addEventListener('toggle', keepSelectionInSight, { capture: true });
   document.addEventListener('keydown', onKey);
   setFilters(firstLevel, undefined);
   lanes.layout();

@@ -70,6 +70,16 @@ class CodePanelTest extends FailurePageTestBase {
     }
 
     @Test
+    void afterAClickOnAFieldTheArrowKeysStillMoveThroughTheEvents() throws Exception {
+        open(timeline);
+        browser.click(COUNT);
+
+        browser.press("ArrowDown");
+
+        assertThat(of("#code", "innerText")).contains("Counter.idle");
+    }
+
+    @Test
     void theKeyboardSelectsEventsFollowsFieldsAndHidesThePanel() throws Exception {
         open(timeline);
         assertThat(of("#code", "innerText")).contains("Counter.collect");

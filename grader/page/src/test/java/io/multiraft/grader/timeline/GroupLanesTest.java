@@ -46,7 +46,7 @@ class GroupLanesTest extends FailurePageTestBase {
     void aGroupIsOneLaneAndACommandOneRowUntilAClickOpensIt() throws Exception {
         openTwoGroups(0);
         assertThat(browser.texts(".lane")).as("the other group takes no part").containsExactly("g1");
-        assertThat(browser.texts("#marked button")).containsExactly("1");
+        assertThat(browser.texts("#marked button")).containsExactly("A");
         assertThat(String.join(" ", browser.texts(".key .outcome"))).isEqualTo(COMMAND);
 
         browser.press("3");

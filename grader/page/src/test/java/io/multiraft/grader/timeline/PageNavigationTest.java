@@ -9,6 +9,8 @@ import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;
 import io.multiraft.grader.timeline.TimelinePage.Heading;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -186,6 +188,77 @@ class PageNavigationTest extends FailurePageTestBase {
                     .isTrue();
             browser.type("----");
         }
+    }
+
+    @Test
+    void theCrossOfALostMessageIsNearerToItsReceiverThanToAnyOtherServer() throws Exception {
+        Timeline.SentMessage lost = new Timeline.SentMessage();
+        lost.sendingEventIndex = 98;
+        lost.from = 3;
+        lost.to = 1;
+        lost.method = "RequestVote";
+        lost.lost = "the network lost it";
+        messages.add(lost);
+        open(98);
+
+        double lanesFromReceiver = browser.evaluate("""
+                (() => {
+                  const middle = (element) => (({left, right}) => (left + right) / 2)(element.getBoundingClientRect());
+                  const [, n2, n3] = [...document.querySelectorAll('.lane')].map(middle);
+                  return (middle(document.querySelector('.cross')) - n2) / (n3 - n2);
+                })()""").asDouble();
+        assertThat(lanesFromReceiver).isBetween(0.2, 0.45);
+    }
+
+    @Test
+    void markedEventsHaveLettersBecauseTheListedOnesHaveNumbers() throws Exception {
+        open(IntStream.range(72, 100).boxed().toArray(Integer[]::new));
+
+        assertThat(browser.texts("#marked button")).startsWith("A", "B").endsWith("Z", "AA", "AB");
+        assertThat(browser.text("[data-event='99'] .label")).startsWith("AB. n5");
+    }
+
+    @Test
+    void theSelectedRowStaysInSightWhenTheHeadingGrows() throws Exception {
+        Heading heading = new Heading(true, "PROTOCOL", "", "facts", null, null, "1B", "a test", Collections.nCopies(30, "an event"), false, null);
+        open(heading, timeline(99));
+        browser.press("3");
+
+        browser.click("#heading summary");
+
+        browser.awaitTrue("document.querySelector('#heading').offsetHeight > 300");
+        assertThat(browser.isOnScreen("[data-event='99'] circle")).isTrue();
+    }
+
+    @Test
+    void aNarrowLabelBreaksOnlyBetweenWords() throws Exception {
+        browser.emulate(420, 720, true);
+        events.get(99).mark(MarkKind.LEADER, "sends AppendEntriesRequestOfTheLeader again");
+        open(99);
+
+        assertThat(browser.texts("[data-event='99'] .outcome").getFirst()).isEqualTo("sends");
+    }
+
+    @Test
+    void theTableOfWritesShowsWhatEachHasAddedAndStaysUnfolded() throws Exception {
+        browser.emulate(1280, 800, true);
+        List<Timeline.Operation> operations = new ArrayList<>();
+        String value = "";
+        for (int order = 1; order <= 12; order++) {
+            value += "3." + order + ";";
+            operations.add(new Timeline.Operation(0, "append", null, order * 5, order * 5 + 1, order, '"' + value + '"', null, "k", true));
+        }
+        operations.add(new Timeline.Operation(0, "get", null, 95, 99, 0, null, "wrong", "k", false));
+        open(
+                new Heading(true, "LINEARIZABILITY", "", "facts", null, null, "2A", "a test", List.of(), false, null),
+                new Timeline(lanes, events, messages, bands, operations, buckets, owners, List.of(99), 0, false));
+
+        assertThat(browser.texts(".afterwards")).startsWith("\"….9;3.10;\"");
+        assertThat(browser.evaluate("(({scrollWidth, clientWidth}) => scrollWidth <= clientWidth)(document.querySelector('.commands'))").asBoolean()).isTrue();
+        browser.click(".commands .earlier");
+        browser.click(".commands tr:nth-of-type(2) button");
+        assertThat(shownEvent()).isEqualTo(555);
+        assertThat(browser.texts(".afterwards")).hasSize(13);
     }
 
     @Test

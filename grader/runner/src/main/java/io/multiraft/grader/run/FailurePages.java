@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.text.Language;
+import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -26,6 +29,16 @@ public record FailurePages(Path folder) {
                 .filter(file -> file.getName().endsWith(".html"))
                 .max(Comparator.comparingLong(File::lastModified))
                 .map(File::toPath);
+    }
+
+    /** A note if {@code page} is in another language than the reader's. A page gets its words when it is written. */
+    public static Optional<Text> noteOnLanguage(Path page) {
+        String html = FileAccess.read(page);
+        return Stream.of(Language.values())
+                .filter(language -> language != Language.current())
+                .filter(language -> html.contains("<html lang=\"" + language.tag() + "\">"))
+                .findFirst()
+                .map(_ -> Text.of("run.page-in-other-language"));
     }
 
     /** Deletes the files of all failures of {@code test}. */

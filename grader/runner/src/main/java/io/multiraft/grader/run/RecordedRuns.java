@@ -3,7 +3,11 @@ package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.ShownSource;
+import io.multiraft.grader.spec.Story;
+import io.multiraft.grader.text.Text;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Repeats runs with probes. The run without probes decides what has happened, so a recording must agree with it. */
 final class RecordedRuns {
@@ -27,9 +31,18 @@ final class RecordedRuns {
                 && eventsOf(outcome).equals(eventsOf(original));
     }
 
-    /** {@code original} with the first wrong action of its {@code repetition}, if both have ended alike. */
+    /** {@code original} with the first wrong action and the evidence of its {@code repetition}, if both have ended alike. */
     static RunOutcome.FailedInRun withMistakeOf(RunOutcome repetition, RunOutcome.FailedInRun original) {
-        return isSame(repetition, original) ? original.with(repetition.firstMistake()) : original;
+        if (!isSame(repetition, original)) {
+            return original;
+        }
+        RunOutcome.LastRun repeated = repetition.lastRun().orElseThrow();
+        // a repetition of the shrunk input alone does not find out which values matter
+        List<Text> story = Stream.concat(
+                        repeated.transcript().stream().filter(line -> !Story.isRemark(line)),
+                        original.run().transcript().stream().filter(Story::isRemark))
+                .toList();
+        return original.with(original.run().with(story, repeated.evidence())).with(repetition.firstMistake());
     }
 
     /** Executes a run whose outcome is not known yet. An endless loop is stopped in a second execution. */

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.timeline.OmittedEvents;
+import java.util.Optional;
 
 /**
  * How much work the report of one failure may take. It is counted in events, so that a report is the same on every
@@ -23,9 +24,14 @@ record ReportBudget(long recordedEvents, Shrinker.Limits shrinking) {
         return new ReportBudget(Math.max(MIN_RECORDED_EVENTS, SHARED_RECORDED_EVENTS / count), SHORT_SHRINKING);
     }
 
-    /** Once the event that matters is known, little else of the run is needed. */
-    static OmittedEvents omittedAround(Mistake mistake, long events) {
-        return OmittedEvents.leaving(MIN_RECORDED_EVENTS, events).except(mistake.event());
+    /**
+     * What to omit in a second recording; empty unless the first one has {@code omitted} some of the evidence that it
+     * has found. Once the events that matter are known, little else of the run is needed.
+     */
+    static Optional<OmittedEvents> omittedAfter(RunOutcome recorded, OmittedEvents omitted) {
+        return recorded.lastRun()
+                .filter(run -> run.evidence().stream().anyMatch(span -> omitted.contains(span.first())))
+                .map(run -> OmittedEvents.leaving(MIN_RECORDED_EVENTS, run.events()).except(run.evidence()));
     }
 
     OmittedEvents omittedIn(RunOutcome.FailedInRun failed) {
@@ -33,6 +39,6 @@ record ReportBudget(long recordedEvents, Shrinker.Limits shrinking) {
         boolean repeats = FailureEvidence.PROGRESS_AND_BUDGETS.contains(failed.property())
                 || failed.consequences().contains(Property.LIVENESS);
         return OmittedEvents.leaving(
-                repeats ? recordedEvents : 2 * recordedEvents, failed.run().events());
+                repeats ? recordedEvents : 2 * recordedEvents, failed.run().events()).except(failed.run().evidence());
     }
 }

@@ -12,6 +12,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.spec.ShrinkPath;
 import io.multiraft.grader.text.Text;
+import io.multiraft.grader.timeline.OmittedEvents;
 import java.util.List;
 import java.util.Optional;
 
@@ -93,6 +94,7 @@ public sealed interface RunOutcome {
      *     runs. The middle of a long transcript is omitted
      * @param shrinkPath how a model-based test has found the input of the transcript; null for other tests
      * @param mistake the first wrong action; null if the run was not analysed, or none was found
+     * @param evidence the events that the finding is about, which a recording must not leave out
      */
     record LastRun(
             RunInput input,
@@ -101,9 +103,20 @@ public sealed interface RunOutcome {
             boolean endedByEvent,
             List<Text> transcript,
             ShrinkPath shrinkPath,
-            Mistake mistake) {
+            Mistake mistake,
+            List<OmittedEvents.Span> evidence) {
+
+        /** A run whose finding names no event. */
+        LastRun(RunInput input, long micros, long events, boolean endedByEvent, List<Text> transcript, ShrinkPath shrinkPath, Mistake mistake) {
+            this(input, micros, events, endedByEvent, transcript, shrinkPath, mistake, List.of());
+        }
+
         LastRun with(Mistake first) {
-            return new LastRun(input, micros, events, endedByEvent, transcript, shrinkPath, first);
+            return new LastRun(input, micros, events, endedByEvent, transcript, shrinkPath, first, evidence);
+        }
+
+        LastRun with(List<Text> story, List<OmittedEvents.Span> spans) {
+            return new LastRun(input, micros, events, endedByEvent, story, shrinkPath, mistake, spans);
         }
 
         /** The fault schedule of the run; empty if it had none. */
@@ -139,7 +152,11 @@ public sealed interface RunOutcome {
         }
 
         FailedInRun with(Optional<Mistake> mistake) {
-            return new FailedInRun(totals, property, consequences, facts, run.with(mistake.orElse(null)));
+            return with(run.with(mistake.orElse(null)));
+        }
+
+        FailedInRun with(LastRun other) {
+            return new FailedInRun(totals, property, consequences, facts, other);
         }
     }
 

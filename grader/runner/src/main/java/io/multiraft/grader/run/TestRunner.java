@@ -19,12 +19,15 @@ import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.probe.CallRecorder;
 import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.sim.BudgetExceeded;
+import io.multiraft.grader.sim.EventTimes;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.ThrowableSummary;
+import io.multiraft.grader.spec.Story;
 import io.multiraft.grader.tests.GradingSession;
 import io.multiraft.grader.tests.RunMetrics;
 import io.multiraft.grader.text.Text;
+import io.multiraft.grader.timeline.OmittedEvents.Span;
 import io.multiraft.grader.timeline.Timeline;
 import io.multiraft.grader.timeline.TimelinePage;
 import io.multiraft.grader.timeline.TimelineRecorder;
@@ -198,7 +201,18 @@ final class TestRunner {
         TestResultListener result = OutputCapture.capture(session.metrics()::printed, () -> launch(request, session));
         onTimeline.accept(recorder.finish(result.thrown));
         RunOutcome outcome = outcome(request, session, result);
-        return outcome instanceof RunOutcome.FailedInRun failed ? failed.with(recorder.mistake()) : outcome;
+        return outcome instanceof RunOutcome.FailedInRun failed ? diagnosed(failed, recorder, session.metrics()) : outcome;
+    }
+
+    /** Adds what only a recording shows: the first wrong action, and the evidence that the test has left out. */
+    private static RunOutcome diagnosed(RunOutcome.FailedInRun failed, TimelineRecorder recorder, RunMetrics metrics) {
+        List<Text> story = recorder.storyOf(metrics.sentences())
+                .map(TestRunner::limited)
+                .orElse(failed.run().transcript());
+        List<Span> evidence = Stream.concat(failed.run().evidence().stream(), recorder.evidence().stream().map(Span::of))
+                .distinct()
+                .toList();
+        return failed.with(failed.run().with(story, evidence)).with(recorder.mistake());
     }
 
     private RunOutcome executeAnalyzed(RunRequest.AnalyzedRun request) {
@@ -385,23 +399,37 @@ final class TestRunner {
                 metrics.lastSimulationMicros(),
                 metrics.lastSimulationEvents(),
                 TimelineRecorder.wasThrownByEvent(thrown),
-                shortened(metrics.sentences()).stream()
-                        .map(sentence -> sentence.limitedTo(MAX_SENTENCE_LENGTH))
-                        .toList(),
+                limited(Story.withEvidence(metrics.sentences(), RunAnalysis.subjectsOf(thrown))),
                 metrics.shrinkPath().orElse(null),
-                /* mistake= */ null);
+                /* mistake= */ null,
+                thrown instanceof Violation violation ? evidenceOf(violation, metrics.lastEventTimes()) : List.of());
     }
 
-    /** Replaces the middle of a transcript that is too long by a sentence that says how many events are omitted. */
+    /** The events that the finding names by their numbers, and those from the call to the result of its commands. */
+    private static List<Span> evidenceOf(Violation violation, EventTimes times) {
+        Stream<Span> commands = violation.commands().stream()
+                .map(command -> new Span(times.before(command.callMicros()), times.after(command.endMicros())));
+        return Stream.concat(violation.finding().events().stream().map(Span::of), commands).toList();
+    }
+
+    private static List<Text> limited(List<Text> transcript) {
+        return shortened(transcript).stream()
+                .map(sentence -> sentence.limitedTo(MAX_SENTENCE_LENGTH))
+                .toList();
+    }
+
+    /** Leaves only the evidence of the middle of a transcript that is too long, and says how many events are omitted. */
     static List<Text> shortened(List<Text> transcript) {
-        int omitted = transcript.size() - MAX_TRANSCRIPT_EVENTS;
-        if (omitted <= 1) {
+        int excess = transcript.size() - MAX_TRANSCRIPT_EVENTS;
+        if (excess <= 1) {
             return transcript;
         }
         int start = MAX_TRANSCRIPT_EVENTS / 2;
+        List<Text> evidence = transcript.subList(start, start + excess).stream().filter(Story::isEvidence).toList();
         List<Text> lines = new ArrayList<>(transcript.subList(0, start));
-        lines.add(Text.of("run.events-omitted", omitted));
-        lines.addAll(transcript.subList(start + omitted, transcript.size()));
+        lines.add(Text.of("run.events-omitted", excess - evidence.size()));
+        lines.addAll(evidence);
+        lines.addAll(transcript.subList(start + excess, transcript.size()));
         return lines;
     }
 

@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.text.Language;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,16 @@ class FailurePagesTest {
         Files.writeString(file, "");
         Files.setLastModifiedTime(file, FileTime.fromMillis(modifiedSeconds * 1_000));
         return file;
+    }
+
+    @Test
+    void aPageInAnotherLanguageGetsANote() throws IOException {
+        Path page = createFile("firstTest-1.html", 10);
+
+        Files.writeString(page, "<html lang=\"" + Language.ENGLISH.tag() + "\">");
+        assertThat(FailurePages.noteOnLanguage(page)).isEmpty();
+        Files.writeString(page, "<html lang=\"" + Language.CHINESE.tag() + "\">");
+        assertThat(FailurePages.noteOnLanguage(page)).get().asString().contains("--lang en");
     }
 
     @Test

@@ -40,6 +40,7 @@ public final class Simulation {
     private Consumer<SimEvent> newEvents = queue::add;
 
     private final RunTrace trace = new RunTrace(this);
+    private final EventTimes eventTimes = new EventTimes();
     private final FaultInjector faults = new FaultInjector(this);
 
     private long now;
@@ -154,6 +155,7 @@ public final class Simulation {
     void process(long time, Runnable event) {
         now = time;
         eventCount++;
+        eventTimes.add(eventCount, now);
         budget.check(eventCount, now, nodes.size());
         isInEvent = true;
         event.run();
@@ -417,6 +419,11 @@ public final class Simulation {
     /** Number of events so far. */
     public long eventCount() {
         return eventCount;
+    }
+
+    /** When the events so far have happened. */
+    public EventTimes eventTimes() {
+        return eventTimes;
     }
 
     /** Hash over everything that has happened so far. Identical runs have the same hash. */

@@ -195,6 +195,12 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
                         "history.difference", equal, describeRest(found.value(), equal), describeRest(expected, equal));
     }
 
+    @Override
+    public Optional<Proof<Input, Output>> refute(
+            Operation<Input, Output> offending, List<Operation<Input, Output>> operations) {
+        return MissedWrite.of(offending, operations);
+    }
+
     private static Text describeRest(String value, int from) {
         int to = Math.min(value.length(), from + MAX_SHOWN_AFTER_DIFFERENCE);
         return from == to
@@ -202,7 +208,7 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
                 : Text.verbatim('"' + value.substring(from, to) + (to < value.length() ? "…\"" : "\""));
     }
 
-    private static Text abbreviated(String value) {
+    static Text abbreviated(String value) {
         return value.length() <= MAX_SHOWN_CHARACTERS
                 ? Text.verbatim('"' + value + '"')
                 : Text.of("history.long-value", ValueExcerpt.of(value, MAX_SHOWN_CHARACTERS), value.length());

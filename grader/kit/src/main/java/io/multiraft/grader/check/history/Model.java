@@ -62,6 +62,18 @@ public interface Model<S, I, O> {
         return words.isEmpty() ? Text.EMPTY : Text.verbatim(words);
     }
 
+    /**
+     * Why a result is impossible in every order of the operations.
+     *
+     * @param operations the other operations that the proof needs
+     */
+    record Proof<I, O>(Text problem, List<Operation<I, O>> operations) {}
+
+    /** Shows without a search that {@code offending} contradicts some of the {@code operations} of its partition. */
+    default Optional<Proof<I, O>> refute(Operation<I, O> offending, List<Operation<I, O>> operations) {
+        return Optional.empty();
+    }
+
     // ---- hints for Pruning.FULL; the defaults are correct for every model -------------------------------------------
 
     /**

@@ -65,29 +65,36 @@ record PossibleStatesSearch<S, I, O>(
 
     ViolationDetails findDetails() {
         Set<S> states = new LinkedHashSet<>();
-        boolean isExhaustive = collectStates(states);
-        if (states.isEmpty()) {
-            states.add(stateAfterLongestLinearization());
-        }
+        // if there is no such state, an earlier result is impossible, too
+        boolean isExhaustive = collectStates(states) && !states.isEmpty();
         Text lastOperation = longestLinearization.isEmpty() ? Text.EMPTY : describe(longestLinearization.getLast());
-        Text difference = offendingOperation
-                .output()
-                .map(output -> model.differenceText(states.iterator().next(), offendingOperation.input(), output))
-                .orElse(Text.EMPTY);
+        Optional<Model.Proof<I, O>> proof = model.refute(offendingOperation, operations);
+        // the linearization that was found is only one of several, so it proves nothing by itself
+        List<Operation<I, O>> related =
+                proof.map(Model.Proof::operations).orElseGet(() -> isExhaustive ? relatedOperations() : List.of());
         return new ViolationDetails(
                 describe(offendingOperation),
                 lastOperation,
                 states.stream().map(model::stateText).toList(),
                 isExhaustive,
-                difference,
-                relatedOperations());
+                isExhaustive
+                        ? differenceFrom(states.iterator().next())
+                        : proof.map(Model.Proof::problem).orElse(Text.EMPTY),
+                related.stream().collect(Collectors.toMap(each -> each, this::describe)));
+    }
+
+    private Text differenceFrom(S state) {
+        return offendingOperation
+                .output()
+                .map(output -> model.differenceText(state, offendingOperation.input(), output))
+                .orElse(Text.EMPTY);
     }
 
     /**
      * For a result that was possible earlier: the write that made it possible, the write that made it impossible, and the
      * first operation from there on that returned before the offending call. For any other result: the last write.
      */
-    private Map<Operation<?, ?>, Text> relatedOperations() {
+    private List<Operation<I, O>> relatedOperations() {
         List<Operation<I, O>> order = longestLinearization.stream()
                 .filter(each -> !each.equals(offendingOperation))
                 .toList();
@@ -113,7 +120,7 @@ record PossibleStatesSearch<S, I, O>(
                                 .findFirst())
                 .flatMap(Optional::stream)
                 .distinct()
-                .collect(Collectors.toMap(each -> each, this::describe));
+                .toList();
     }
 
     /** Adds the possible states to {@code states}; returns whether the search has found all of them. */
@@ -150,14 +157,6 @@ record PossibleStatesSearch<S, I, O>(
                         each.callTime(),
                         each.returnTime()))
                 .toList();
-    }
-
-    private S stateAfterLongestLinearization() {
-        S state = model.initial();
-        for (Operation<I, O> each : longestLinearization) {
-            state = model.step(state, each.input(), each.output()).orElseThrow();
-        }
-        return state;
     }
 
     private Text describe(Operation<I, O> operation) {

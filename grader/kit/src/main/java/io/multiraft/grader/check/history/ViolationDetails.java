@@ -13,7 +13,8 @@ import java.util.Map;
  * @param last the last operation of the longest linearization; empty if this linearization is empty
  * @param states states in which the offending operation could have been executed
  * @param isExhaustive whether {@code states} contains all such states
- * @param mismatch how the result of the offending operation differs from the first possible state; may be empty
+ * @param mismatch how the result of the offending operation differs from the only possible state, or from the first
+ *     one. If the states are not all known, what the result is proven to lack. May be empty
  * @param related the few operations that the offending one contradicts, with their words
  */
 public record ViolationDetails(
@@ -60,15 +61,18 @@ public record ViolationDetails(
 
     /** Why the result of the offending operation is impossible. */
     Text problem(Object partition) {
-        return Text.join("text.join.semicolon", List.of(possibleStatesOf(partition), mismatch));
+        Object key = "".equals(partition) ? Text.of("history.empty-key") : partition;
+        if (isExhaustive) {
+            return Text.join("text.join.semicolon", List.of(possibleStatesOf(key), mismatch));
+        }
+        return mismatch.isEmpty() ? Text.of("history.search-cut-short", key) : Text.of("history.of-key", key, mismatch);
     }
 
-    private Text possibleStatesOf(Object partition) {
+    private Text possibleStatesOf(Object key) {
         int omitted = states.size() - MAX_SHOWN_STATES;
         Text shown = Text.join(
                 "text.join.or", states.stream().limit(MAX_SHOWN_STATES).toList());
         Text values = omitted > 0 ? Text.of("history.or-others", shown, omitted) : shown;
-        Object key = "".equals(partition) ? Text.of("history.empty-key") : partition;
-        return isExhaustive ? Text.of("history.only-values", key, values) : Text.of("history.some-values", key, values);
+        return Text.of("history.only-values", key, values);
     }
 }

@@ -27,7 +27,9 @@ import io.multiraft.storage.WriteBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -76,6 +78,7 @@ final class InspectedServer implements Node {
     private final List<Text> callbackEvents = new ArrayList<>();
     private final List<RoleCall> roleCalls = new ArrayList<>();
     private final Deque<Runnable> reads = new ArrayDeque<>();
+    private final Map<ByteString, Consumer<Proposal>> resultListeners = new HashMap<>();
     private long mayBeCompactedUpTo;
     private long mustBeCompactedUpTo;
     private long bytesWritten;
@@ -166,11 +169,17 @@ final class InspectedServer implements Node {
         });
     }
 
+    /** Passes the result of the coming proposal of {@code command} to {@code listener}. */
+    void onResultOf(ByteString command, Consumer<Proposal> listener) {
+        resultListeners.put(command, listener);
+    }
+
     private void propose(ByteString command) {
         // during the call, Raft may apply the command, and the service may propose another one
         int position = proposals.size();
         Proposal result = raft.propose(command);
         proposals.add(position, new Proposed(command, result, proposals.size() > position));
+        Optional.ofNullable(resultListeners.remove(command)).ifPresent(listener -> listener.accept(result));
     }
 
     private void onRoleChange(long term, Role role) {

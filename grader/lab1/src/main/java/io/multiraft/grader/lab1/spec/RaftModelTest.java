@@ -21,6 +21,7 @@ import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.PlainValues;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
+import io.multiraft.raft.Proposal;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
@@ -358,7 +359,14 @@ public final class RaftModelTest extends SingleServerTest<RaftStep> {
 
     private void submitProposal(CommandSize size) {
         ByteString command = newCommand(size);
-        record(Text.of("raft-spec.proposes", command.size()));
+        Text proposal = Text.of("raft-spec.proposes", command.size());
+        Consumer<Text> event = recordPreliminary(proposal);
+        server.onResultOf(command, result -> {
+            if (result instanceof Proposal.TooLarge || result instanceof Proposal.NotLeader) {
+                String name = result.getClass().getSimpleName();
+                event.accept(Text.sentences(proposal, Text.of("raft-spec.propose-returns", name)));
+            }
+        });
         submit(InspectedServer.PROPOSE, command);
     }
 

@@ -4,6 +4,7 @@ package io.multiraft.grader.lab2.harness;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.ForwardingApplication;
 import io.multiraft.grader.load.ForwardingService;
+import io.multiraft.grader.probe.CallRecorder;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.RunningCommand;
 import io.multiraft.grader.text.Text;
@@ -93,6 +94,10 @@ public final class ChangeRecorder {
      * application reloads its fields, or else the grader itself would make the servers differ.
      */
     public static <C> ByteString probe(Application<C> application, C query, StateReader state) {
+        return CallRecorder.inspect(() -> executeWithoutWrites(application, query, state));
+    }
+
+    private static <C> ByteString executeWithoutWrites(Application<C> application, C query, StateReader state) {
         List<WriteBatch.Operation> discarded = new ArrayList<>();
         ByteString reply = application
                 .execute(query, new RecordingState(new ReadOnlyState(state), discarded::add))

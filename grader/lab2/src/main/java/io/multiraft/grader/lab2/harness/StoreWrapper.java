@@ -4,6 +4,7 @@ package io.multiraft.grader.lab2.harness;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.load.ForwardingApplication;
+import io.multiraft.grader.probe.CallRecorder;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -23,7 +24,7 @@ public abstract class StoreWrapper extends ForwardingApplication<KvCommand> {
      */
     protected final KvReply get(ByteString key, StateReader state) {
         KvCommand get = KvCommands.command(Operation.GET, key, ByteString.EMPTY);
-        ByteString reply = super.execute(get, new ReadOnlyState(state)).reply();
+        ByteString reply = CallRecorder.inspect(() -> super.execute(get, new ReadOnlyState(state)).reply());
         try {
             return KvReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {

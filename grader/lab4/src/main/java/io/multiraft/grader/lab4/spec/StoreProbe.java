@@ -3,6 +3,7 @@ package io.multiraft.grader.lab4.spec;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.lab2.harness.StoreWrapper;
+import io.multiraft.grader.probe.CallRecorder;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -103,9 +104,9 @@ final class StoreProbe extends StoreWrapper {
         });
         recordRead(command);
         ExecutionResult result = super.execute(command, state);
-        uncounted.accept(() -> inspection.accept(command, state));
+        uncounted.accept(() -> CallRecorder.outsideOfEvents(() -> inspection.accept(command, state)));
         SortedSet<String> missedByScan = new TreeSet<>();
-        uncounted.accept(() -> missedByScan.addAll(missedByScan(keys, state)));
+        uncounted.accept(() -> missedByScan.addAll(CallRecorder.inspect(() -> missedByScan(keys, state))));
         executions.add(
                 new Execution(command, before, missedByScan.stream().findFirst(), result.reply(), result.isRecorded()));
         return result;
