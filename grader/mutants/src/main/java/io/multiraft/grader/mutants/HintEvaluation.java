@@ -80,7 +80,7 @@ public final class HintEvaluation {
      * @param killed whether a test has reported an expected property
      * @param named the rules that the report quotes
      * @param cites the rules that the hint cites
-     * @param gaps what {@link ListedEvents} misses; null also if the report lists faults or direct calls, or nothing
+     * @param gaps see {@link WrittenPage#gaps}; null if there is no page
      * @param english the English phrases in report, hint and page, if these are in another language
      */
     public record Result(
@@ -279,10 +279,7 @@ public final class HintEvaluation {
                                 failed.outcome().lastRun().isEmpty()
                                         ? WrittenPage.Marks.NO_RUN
                                         : WrittenPage.Marks.NOTHING),
-                page.filter(any -> failure.schedule() == null)
-                        .flatMap(written -> new ListedEvents(failure.story(), written.timeline())
-                                .gaps(finding.facts().arguments()))
-                        .orElse(null),
+                page.map(written -> written.gaps(failure)).orElse(null),
                 EnglishPhrases.areUnwanted() ? english(texts(report, home, hint, page), finding) : List.of());
     }
 

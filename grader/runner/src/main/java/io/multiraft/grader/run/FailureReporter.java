@@ -153,11 +153,11 @@ final class FailureReporter {
                 : Optional.empty();
         // without a completed run, the process has ended and the trace is incomplete
         boolean traced = recorded.filter(outcome -> outcome.totals().runs() > 0).isPresent();
-        RunOutcome explained = RecordedRuns.withMistakeOf(recorded.orElse(shrunk), shrunk);
+        RunOutcome.FailedInRun explained = RecordedRuns.withMistakeOf(recorded.orElse(shrunk), shrunk);
         traceBytes.addAndGet(trace.toFile().length());
         boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();
         Text original = Text.of("run.original-schedule", relativePath(originalFile));
-        List<Text> story = new ArrayList<>(storyOf(shrunk.run()));
+        List<Text> story = new ArrayList<>(storyOf(explained.run()));
         shrunk.run()
                 .schedule()
                 .flatMap(smallest -> describeShrinking(failed.run().schedule().orElseThrow(), smallest, original))
@@ -305,17 +305,12 @@ final class FailureReporter {
                 trace.getFileName().toString().replaceFirst("(\\.trace\\.txt)?$", ".timeline.json"));
     }
 
-    /** Repeats the run and writes its trace; a second time if the first trace has left out the first wrong action. */
+    /** Repeats the run and writes its trace; a second time if the first trace has left out evidence. */
     private RunOutcome writeTrace(PlannedTest planned, RunOutcome.FailedInRun failed, Path file, ReportBudget budget) {
         OmittedEvents omitted = budget.omittedIn(failed);
         RunOutcome outcome = writeTrace(planned, failed, file, omitted);
-        return outcome.firstMistake()
-                .filter(mistake -> omitted.contains(mistake.event()))
-                .map(mistake -> writeTrace(
-                        planned,
-                        failed,
-                        file,
-                        ReportBudget.omittedAround(mistake, failed.run().events())))
+        return ReportBudget.omittedAfter(outcome, omitted)
+                .map(fewer -> writeTrace(planned, failed, file, fewer))
                 .orElse(outcome);
     }
 
