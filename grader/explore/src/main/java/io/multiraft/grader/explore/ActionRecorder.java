@@ -30,10 +30,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -64,6 +66,14 @@ final class ActionRecorder implements RunRecorder {
     private final SystemKind system;
     private final Deque<Position.Effect> effects = new ArrayDeque<>();
     private final Multiset<String> repetitions = HashMultiset.create();
+
+    /** The requests whose arrival is listed in this action. Their replies are listed, too. */
+    private final Set<Message> listedRequests = new HashSet<>();
+
+    /** The arrivals that were left out as repetitions. One is listed after all if its reply is of a new kind. */
+    private final Map<Message, Position.Effect> repeatedArrivals = new HashMap<>();
+
+    private boolean hasRepeatedReplies;
     private final Set<Address> scriptedPeers = new LinkedHashSet<>();
     private final List<Message> sentInEvent = new ArrayList<>();
     private Consumer<Position.Effect> listener = effect -> {};
@@ -185,7 +195,7 @@ final class ActionRecorder implements RunRecorder {
                 scriptedPeers.add(end);
             }
         }
-        narrator.departure(message).ifPresent(change -> note(message.from().text(), change, null));
+        narrator.departure(message).ifPresent(change -> noteDeparture(message, change));
         if (system == SystemKind.RAFT && message.methodName().equals("AppendEntries") && !message.isReply()) {
             AppendEntriesRequest request = message.parse(AppendEntriesRequest.parser());
             long index = request.getPrevLogIndex();
@@ -214,16 +224,48 @@ final class ActionRecorder implements RunRecorder {
     }
 
     private void note(String node, Description change, Message handled) {
-        boolean isMessage = change.kind() == MarkKind.MESSAGE || change.kind() == MarkKind.REFUSAL;
-        if (isMessage && repetitions.add(node + change.text(), 1) >= MAX_REPETITIONS) {
+        Position.Effect effect = effectOf(node, change, handled);
+        if (!isRepeated(node, change)) {
+            if (handled != null) {
+                listedRequests.add(handled);
+            }
+            add(effect);
+        } else if (handled != null) {
+            repeatedArrivals.put(handled, effect);
+        }
+    }
+
+    /** A request and its reply are listed together, or not at all. */
+    private void noteDeparture(Message message, Description change) {
+        String node = message.from().text();
+        boolean answersListedRequest = message.isReply() && listedRequests.remove(message.request());
+        if (isRepeated(node, change) && !answersListedRequest) {
+            hasRepeatedReplies = true;
             return;
         }
+        if (message.isReply()) {
+            Optional.ofNullable(repeatedArrivals.remove(message.request())).ifPresent(this::add);
+        }
+        add(effectOf(node, change, null));
+    }
+
+    /** Counts {@code change}, and returns whether it is a message that has been listed often enough. */
+    private boolean isRepeated(String node, Description change) {
+        boolean isMessage = change.kind() == MarkKind.MESSAGE || change.kind() == MarkKind.REFUSAL;
+        return isMessage && repetitions.add(node + change.text(), 1) >= MAX_REPETITIONS;
+    }
+
+    private Position.Effect effectOf(String node, Description change, Message handled) {
         Position.Arrival arrival = handled == null
                 ? null
                 : new Position.Arrival(handled.from().text(), handled.methodName(), handled.sentEvent());
-        effects.add(new Position.Effect(
-                node, change.kind(), UntrustedText.printable(change.text()), simulation.eventCount(), arrival));
-        listener.accept(effects.getLast());
+        return new Position.Effect(
+                node, change.kind(), UntrustedText.printable(change.text()), simulation.eventCount(), arrival);
+    }
+
+    private void add(Position.Effect effect) {
+        effects.add(effect);
+        listener.accept(effect);
         if (effects.size() > MAX_EFFECTS) {
             effects.remove();
             omittedEffects++;
@@ -238,7 +280,13 @@ final class ActionRecorder implements RunRecorder {
         if (omittedEffects > 0) {
             effects.addFirst(Position.Effect.remark(Text.of("explore.more-effects", omittedEffects)));
         }
+        if (hasRepeatedReplies || !repeatedArrivals.isEmpty()) {
+            effects.add(Position.Effect.remark(Text.of("explore.repetitions-left-out")));
+        }
         List<Position.Effect> taken = List.copyOf(effects);
+        listedRequests.clear();
+        repeatedArrivals.clear();
+        hasRepeatedReplies = false;
         effects.clear();
         repetitions.clear();
         eventsInAction = 0;

@@ -119,6 +119,7 @@ public record Position(
      * @param text all its fields
      * @param selector the words with which an action names it
      * @param ineffective whether it would be lost or ignored if it were delivered now
+     * @param late whether it would arrive, and be ignored because the deadline of its call has passed
      */
     public record Message(
             long id,
@@ -129,7 +130,8 @@ public record Position(
             String text,
             String selector,
             boolean held,
-            boolean ineffective) {}
+            boolean ineffective,
+            boolean late) {}
 
     /** Why a run ends. */
     public enum Cause {

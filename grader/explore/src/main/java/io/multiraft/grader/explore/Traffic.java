@@ -240,7 +240,8 @@ final class Traffic {
                     protocol.message(message),
                     earlier == 0 ? selector : selector + " " + (earlier + 1),
                     held.contains(copy),
-                    isIneffective(message)));
+                    isIneffective(message),
+                    control.canArrive(message) && simulation.isIgnored(message)));
         }
         return messages;
     }

@@ -167,7 +167,7 @@ function controlsOf(node, scene, isCompact) {
  */
 function serverWithSameData(node, members) {
   if (!isInShardedSystem(node)) return undefined;
-  const dataOf = (/** @type {SimNode} */ { state }) => JSON.stringify([state.facts, state.buckets]);
+  const dataOf = (/** @type {SimNode} */ { state }) => JSON.stringify([state.configuration, state.facts, state.buckets]);
   const leaders = members.filter(({ up, state }) => up && state.role === 'leader');
   const first = [...leaders, ...members].find((member) => dataOf(member) === dataOf(node));
   return first === node ? undefined : first;
@@ -196,7 +196,9 @@ function statusOf({ scripted, up, server, state: { role, currentTerm = 0 } }, is
  * @param {boolean} marksLog whether the log is compared with that of `other`
  */
 function raftView({ state, history }, position, other, marksLog) {
-  const vote = state.votedFor ? say('vote', { name: state.votedFor }) : say('no-vote');
+  // only messages reveal a vote, and a candidate or a leader may have one without having sent any
+  const unknown = state.role === 'follower' ? 'no-vote-seen' : 'vote-unknown';
+  const vote = state.votedFor ? say('vote', { name: state.votedFor }) : say(unknown);
   const commands = (state.lastApplied ?? 0) > history.length ? ['…', ...history] : history;
   return [
     html('p', { class: other.votedFor === state.votedFor ? 'faint' : 'changed' }, vote),
@@ -221,7 +223,9 @@ function contentOf(node, position, other, { view }, sameData) {
     );
   }
   if (view.system === 'raft') return raftView(node, position, other, Boolean(view.task?.correct));
-  if (sameData) return [html('p', { class: 'faint' }, say('same-data', { name: sameData.name }))];
+  if (sameData) {
+    return [html('p', { class: 'faint' }, say(node.state.facts ? 'same-data' : 'same-status', { name: sameData.name }))];
+  }
   return serviceView({ ...node.state, facts: shownFacts(node, position.harmed, other) }, other);
 }
 

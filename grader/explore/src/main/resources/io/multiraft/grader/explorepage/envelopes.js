@@ -19,6 +19,7 @@ import { edgeOf } from './links.js';
  *   selector: string,
  *   held: boolean,
  *   ineffective: boolean,
+ *   late: boolean,
  * }} Message
  * @typedef {import('./links.js').Box} Box
  * @typedef {import('./links.js').Point} Point
@@ -82,12 +83,11 @@ export function looksAlike(one, other) {
  * @returns {HTMLElement}
  */
 export function envelope(message, offers) {
-  const { from, to, label, text, selector, held, ineffective } = message;
+  const { from, to, label, text, selector, held, ineffective, late } = message;
+  const fate = ineffective && say(late ? 'late' : 'ineffective');
   const identity = identityOf(message);
   const isBucket = label.topic === 'chunk';
-  const remarks = [`${from}→${to}`, !isBucket && label.detail, held && say('held'), ineffective && say('ineffective')]
-    .filter(Boolean)
-    .join(' · ');
+  const remarks = [`${from}→${to}`, !isBucket && label.detail, held && say('held'), fate].filter(Boolean).join(' · ');
   const button = lineButton(
     { label: '', ...messageAction('deliver', message) },
     { title: `${label.title}\n${remarks}\n${text}`, ...disabledIf(!offers('deliver')) },

@@ -7,6 +7,7 @@ import { Lanes } from '../timeline/lanes.js';
 import { say } from '../timeline/messages.js';
 import { Rows } from '../timeline/rows.js';
 import { Run } from '../timeline/run.js';
+import { lastAction } from './texts.js';
 
 /**
  * @typedef {{
@@ -170,8 +171,9 @@ class HistoryRows {
  * @param {import('./cards.js').SimNode[]} nodes those with a lane
  * @param {(line: string, kind: string) => boolean} fits
  */
-function timelineOf({ actions, position: { steps, origin }, task }, nodes, fits) {
-  const rows = new HistoryRows(nodes, fits, steps.length);
+function timelineOf({ actions, position, task }, nodes, fits) {
+  const { steps, origin } = position;
+  const rows = new HistoryRows(nodes, fits, lastAction(position));
   const { events, messages, bands } = rows;
   for (const effect of origin?.before ?? []) rows.add(effect, 0);
   const start = events.length;
@@ -235,7 +237,7 @@ export function drawHistory(view, goTo, showCode) {
   const actions = { select, toggle, open: () => [...lanes.rows.hiddenLanes].forEach(toggle) };
   lanes ??= new Lanes(run, rows, new Set(), part('lanes'), scroller, actions, SIZES);
   Object.assign(lanes, { run, rows, share, selected: undefined }).layout();
-  const shown = run.events.filter((/** @type {Row} */ row) => row.count <= view.position.steps.length).length;
+  const shown = run.events.filter((/** @type {Row} */ row) => row.count <= lastAction(view.position)).length;
   const difference = run.events.findIndex((/** @type {Row} */ row) => row.shade === 'end');
   scroller.scrollTop = Math.min(
     (shown + 1) * SIZES.rowHeight - scroller.clientHeight,

@@ -12,7 +12,7 @@ import { findMessage, resolveAction } from './input.js';
 import { envelopes, listenToKeys } from './keys.js';
 import { Picture } from './picture.js';
 import { ask, enqueue, setRevision, waitingRequests } from './server.js';
-import { drawFields, drawHeader, drawNotice, drawProblem, drawTexts } from './texts.js';
+import { drawFields, drawHeader, drawNotice, drawProblem, drawTexts, lastAction } from './texts.js';
 
 /**
  * @typedef {import('../pageserver/request.js').Action} Action
@@ -39,6 +39,7 @@ const [picture, correctPicture] = [
 const input = /** @type {HTMLInputElement} */ (part('line'));
 /** @type {string[]} the notices about typed lines that were refused while the user was already typing the next */
 let refusedLines = [];
+let noticeSaysSaved = false;
 
 /**
  * What the picture shows and offers. At first, a puzzle has only the controls that it needs.
@@ -134,7 +135,8 @@ function adopt(next, action) {
  */
 async function exchange(action, onReply) {
   const after = state?.view.position.steps.length ?? 0;
-  const reply = await ask(action && { after, count: after + Number(action.by ?? 0), ...action });
+  const count = (state ? lastAction(state.view.position) : 0) + Number(action?.by ?? 0);
+  const reply = await ask(action && { after, count, ...action });
   const next = reply.state;
   const hasChanged = Boolean(state && next && next.revision.version !== state.revision.version);
   const performed = hasChanged && !reply.isStale ? action : undefined;
@@ -146,6 +148,9 @@ async function exchange(action, onReply) {
   if (action) showNotice(next ? reply.message : '', reply.ok);
   else if (hasChanged) showNotice(say('caught-up'), true);
   else if (next && !reply.ok && !next.codeProblem) showNotice(reply.message, false);
+  // the file may have been changed or deleted since
+  else if (noticeSaysSaved && next?.saved.content !== 'this-run') showNotice('', true);
+  if (action) noticeSaysSaved = action.action === 'save' && reply.ok;
   if (!action && JSON.stringify(next) === JSON.stringify(state)) return; // the history stays scrolled as it is
   if (next) adopt(next, performed);
   draw();

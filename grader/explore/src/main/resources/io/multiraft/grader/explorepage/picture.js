@@ -24,7 +24,7 @@ import { edgeOf, handoverArrow, links, route } from './links.js';
  *   handovers: import('./links.js').Handover[],
  *   messages: Message[],
  *   moreMessages: number,
- *   end: ?object,
+ *   end: ?{cause: string, line: number},
  *   harmed: string[],
  *   origin: ?Origin,
  *   events: number,
@@ -278,7 +278,7 @@ export class Picture {
     const flights = [];
     for (const [element, message] of this.#messages) {
       if (!removes(action, message)) continue;
-      const isLost = action.verb === 'drop' || message.ineffective;
+      const isLost = action.verb === 'drop' || (message.ineffective && !message.late);
       const end = isLost ? { marginTop: '50px', rotate: '20deg' } : { ...at(this.#boxes[message.to]), scale: 0.4 };
       flights.push(move(element, [{}, { opacity: 1, offset: 0.8 }, { ...end, opacity: 0 }], { fill: 'forwards' }));
     }

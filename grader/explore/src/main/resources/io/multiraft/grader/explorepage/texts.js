@@ -55,12 +55,21 @@ const LEGENDS = {
 };
 
 /**
+ * The number of the last action that is not undone. An action that does not fit the code has no step.
+ *
+ * @param {Position} position
+ */
+export function lastAction({ steps, end }) {
+  return steps.length + Number(Boolean(end?.line) && ['MISFIT', 'INVALID'].includes(end?.cause ?? ''));
+}
+
+/**
  * @param {View} view
  * @param {SavedRun} saved
  * @param {Settings} settings
  */
 export function drawHeader({ system, code, actions, position, task, fork }, saved, settings) {
-  const count = position.steps.length;
+  const count = lastAction(position);
   const toggle = (/** @type {'code' | 'fields' | 'all'} */ name) =>
     actionButton(say(name), { action: 'toggle', name }, { 'aria-pressed': String(settings[name]) });
   const savedWords = saved.content === 'this-run' ? say('is-saved') : count ? say('is-not-saved') : '';
@@ -279,7 +288,9 @@ function outcome(view) {
       html('dd', {}, text),
     ]);
     let heading = problem.heading;
-    if (position.steps.length) heading = say('undo-advice');
+    const number = lastAction(position);
+    if (number > position.steps.length) heading = say('misfit', { number, action: view.actions[number - 1].description });
+    else if (position.steps.length) heading = say('undo-advice');
     else if (view.fork) heading = say('fails-here');
     return html('div', { class: 'problem' }, html('b', {}, heading), html('dl', {}, paragraphs));
   }

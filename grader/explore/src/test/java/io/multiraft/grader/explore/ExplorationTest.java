@@ -86,6 +86,7 @@ class ExplorationTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             raft         | timeout n1;timeout n2;deliver n1 n2          | n2: does not vote for n1 in term 1: it has voted for itself
+            raft         | timeout n1;settle;propose n1 x;settle n1 n3;deliver n1 n2;deliver n2 n1 | n1: receives the reply “has entry 1 (term 1)” from n2
             kv           | timeout n1;settle;put c1 k order#1;settle    | n1: stores k = "order#1"
             kv           | run 1s;put c1 键 你好;settle;get c2 键;settle | c2: get 键 → "你好"
             kv           | timeout n2;settle;put c1 k v;settle          | n1: refuses put k v: not the leader (try n2)
@@ -127,6 +128,15 @@ class ExplorationTest {
                         .doesNotContain("java");
             }
         }
+    }
+
+    @Test
+    void eachListedRefusalHasItsRequestAndRepetitionsAreSaidToBeLeftOut() {
+        List<String> words = play("system sharded;move admin 1 1;settle;partition g2-1;get c1 k;run 3s").steps().getLast().words();
+
+        assertThat(words).filteredOn(line -> line.contains("refuses get k")).hasSizeGreaterThan(1)
+                .hasSameSizeAs(words.stream().filter(line -> line.contains("g1-1: receives get k")).toList());
+        assertThat(words.getLast()).contains("repetitions", "left out");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.multiraft.grader.testing.Browser;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -181,7 +182,7 @@ class ExplorePageTest {
         assertThat(textOf(".harmed .name")).isEqualTo("n1|n2");
         assertThat(textOf("#outcome")).contains("step 6: Restart n3", "would vote again", "rule 1C.1");
         press("b");
-        assertThat(textOf("[data-node=n3] .changed")).isEqualTo("no vote in this term|voted for n1");
+        assertThat(textOf("[data-node=n3] .changed")).isEqualTo("no vote seen in this term|voted for n1");
         press("r");
         assertThat(textOf(".envelope.changed b")).isEqualTo("vote granted|vote denied");
         assertThat(textOf("#outcome h2")).contains("Deliver n2's request to n3");
@@ -190,6 +191,66 @@ class ExplorePageTest {
         assertThat(new RunReport(new PrintWriter(replay)).print(session(OpenRun.read(folder.resolve("my.run")))))
                 .isTrue();
         assertThat(replay.toString().lines()).contains(verdict);
+    }
+
+    @Test
+    void aVoteThatNoMessageHasShownIsNotCalledNone() throws IOException, InterruptedException {
+        open("system raft 1;timeout n1", /* reducesMotion= */ true);
+
+        assertThat(textOf("[data-node=n1]")).contains("leader", "vote not known");
+    }
+
+    @Test
+    void aCrashedServerDoesNotHaveTheDataOfALaterConfiguration() throws IOException, InterruptedException {
+        open("system sharded 3;join admin 1;run 2s;crash g1-3;move admin 1 1;run 2s", /* reducesMotion= */ true);
+
+        assertThat(textOf("[data-node=g1-3]")).contains("configuration 1").doesNotContain("the same data");
+        assertThat(textOf(".side")).contains("configuration 2", "the same data as g1-");
+    }
+
+    @Test
+    void anActionThatDoesNotFitIsNamedAndUndoRemovesOnlyIt() throws IOException, InterruptedException {
+        open("timeout n1;deliver n1 n2;deliver n2 n1;deliver n3 n1;settle", /* reducesMotion= */ true);
+        assertThat(textOf("#outcome b")).startsWith("Action 4 does not fit");
+
+        press("u");
+
+        assertThat(textOf("#outcome")).isEmpty();
+        assertThat(textOf("[data-node=n1] h2")).contains("leader");
+    }
+
+    @Test
+    void theNoticeDoesNotCoverABrokenRuleInANarrowWindow() throws IOException, InterruptedException {
+        open("puzzle forgotten-vote;timeout n1;timeout n2;deliver n1 n3;deliver n3 n1;restart n3;deliver n2 n3", true);
+        browser.emulate(640, 720, true);
+
+        press("s");
+
+        assertThat(textOf("#remark")).startsWith("A rule is broken");
+        assertThat(browser.isOnScreen("#remark")).isTrue();
+        assertThat(browser.isOnScreen("#notice")).isTrue();
+        browser.emulate(1280, 720, true);
+        browser.evaluate("dispatchEvent(new Event('resize'))");
+    }
+
+    @Test
+    void theNoticeStopsSayingSavedWhenTheFileIsGone() throws IOException, InterruptedException {
+        open("timeout n1", /* reducesMotion= */ true);
+        press("s");
+        assertThat(textOf("#notice")).startsWith("Saved.");
+
+        Files.delete(folder.resolve("my.run"));
+        browser.evaluate("dispatchEvent(new Event('focus'))");
+
+        browser.awaitTrue("document.getElementById('saved').textContent === 'not saved'");
+        assertThat(textOf("#notice")).isEmpty();
+    }
+
+    @Test
+    void aLateReplyIsNotSaidToBeLost() throws IOException, InterruptedException {
+        open("timeout n1;deliver n1 n3;hold n3 n1;run 5s", true);
+
+        assertThat(textOf(".envelope.held")).contains("would be ignored");
     }
 
     @Test
