@@ -312,17 +312,17 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
     /** The same with the rule that says when the reply is {@code NOT_YET}. */
     private Text nameForVersionRule() {
         return switch (rpc.name()) {
-            case "Pull" -> Text.of("diagnosis.version-of-pull").breaking(ruleOfPullReply());
+            case "Pull" -> Text.of("diagnosis.version-of-pull").breaking(rulesOfPullReply());
             case "Delete" -> Text.of("diagnosis.version-of-delete");
             default -> requestName();
         };
     }
 
-    private String ruleOfPullReply() {
+    private String[] rulesOfPullReply() {
         return rpc.error() == TransferError.NOT_YET && rpc.request() instanceof PullRequest pull
-                ? ShardSpecification.ruleOfRefusal(
+                ? ShardSpecification.rulesOfRefusal(
                         pull, !sender.bucketsThatAre(PULLING).isEmpty())
-                : "4B.5";
+                : new String[] {"4B.5"};
     }
 
     private void suspect(Harm harm, Text facts) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import io.multiraft.grader.check.ActionKind;
 import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
@@ -414,9 +415,10 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         return Explanation.plain(timeline).alsoMarking(reportedEvents).timeline();
     }
 
-    /** A first mistake explains a stall better than its consequences do. */
+    /** A first mistake or a wrong reply explains a stall better than its consequences do. */
     private List<Text> waitsIn(RecordedRun run) {
-        if (isDirect || finding.isEmpty() || mistake.isPresent()) {
+        boolean isAboutReply = finding.flatMap(Finding::action).equals(Optional.of(ActionKind.REPLY));
+        if (isDirect || finding.isEmpty() || mistake.isPresent() || isAboutReply) {
             return List.of();
         }
         return new StallAccount(run, simulation, lastRequests, followers, lastSimulation.labels())

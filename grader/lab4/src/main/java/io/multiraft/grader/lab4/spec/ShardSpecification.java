@@ -171,12 +171,15 @@ public final class ShardSpecification {
         return group.copies().containsKey(handover) ? TransferError.OK : TransferError.GONE;
     }
 
-    /** The rule that a server breaks if it replies NOT_YET, although it has adopted the version of {@code request}. */
-    public static String ruleOfRefusal(PullRequest request, boolean waitsForBucket) {
+    /**
+     * The rules that a server breaks if it replies NOT_YET, although it has adopted the version of {@code request}. If its
+     * group waits for a bucket, no observation tells whether that is the reason.
+     */
+    public static String[] rulesOfRefusal(PullRequest request, boolean waitsForBucket) {
         if (!request.getCursor().isEmpty()) {
-            return "4B.7"; // the group has sent the previous chunk
+            return new String[] {"4B.7"}; // the group has sent the previous chunk
         }
-        return waitsForBucket ? "4B.6" : "4B.5";
+        return waitsForBucket ? new String[] {"4B.5", "4B.6"} : new String[] {"4B.5"};
     }
 
     /** 4B.11, 4B.12, 4D.1: the state after the group has received the last chunk of an awaited bucket. */

@@ -229,7 +229,7 @@ final class ShardTransferJudge {
                     AVAILABILITY,
                     LIVENESS,
                     () -> Text.of("shard-spec.not-yet-after-adoption", facts, handover.version())
-                            .breaking(ShardSpecification.ruleOfRefusal(
+                            .breaking(ShardSpecification.rulesOfRefusal(
                                     message.request().parse(PullRequest.parser()),
                                     !state.awaitedHandovers().isEmpty())));
             return;
