@@ -34,7 +34,7 @@ public final class LiveCode implements RunRecorder {
         private static Result of(Timeline timeline, long event) {
             return new Result(
                     Json.parse(TimelinePage.embeddable(timeline), JsonNode.class),
-                    MarkedCode.summaryOf(timeline, event));
+                    MarkedCode.summaryOf(timeline, event, List.of()));
         }
     }
 

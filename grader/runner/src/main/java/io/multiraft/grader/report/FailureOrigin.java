@@ -29,9 +29,10 @@ record FailureOrigin(LabStep step, String test, List<Rule> rules) {
                 .min(Comparator.comparing(rule -> checked.isEmpty() || !rule.task().equals(checked)));
     }
 
-    /** The task that states the rule. A general rule has none, so the task whose check has failed takes its place. */
+    /** The task that states the rule. If none does, the task whose check has failed, unless the rule is of another step. */
     private Optional<LabTask> task() {
-        return mainRule().map(Rule::task).orElseGet(() -> LabTask.checkedBy(test));
+        boolean isOfOtherStep = mainRule().flatMap(Rule::step).filter(other -> !other.equals(step)).isPresent();
+        return mainRule().flatMap(Rule::task).or(() -> LabTask.checkedBy(test).filter(any -> !isOfOtherStep));
     }
 
     /** Names the {@link #task} with its step, or else only the step. */
