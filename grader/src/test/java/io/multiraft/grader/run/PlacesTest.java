@@ -18,7 +18,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PlacesTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
-            ROWS
+            aServerVotesForAtMostOneCandidateInATerm;                 RaftNode;   if \\(votedFor.isPresent\\(\\) &&;            if (currentTerm < 0 &&;          n1 gave its reply to n3;       RaftNode.requestVote
+            aServerThatHearsNothingStartsOneElectionAfterTheOther;    RaftNode;   \\.setCandidate\\(context.self\\(\\).text\\(\\)\\); .setCandidate("n9");             n1 sent the RequestVote to;    RaftNode.sendVoteRequests
+            aCandidateNeedsTheVotesOfAMajorityInItsOwnTerm;           RaftNode;   context.cancelTimer\\(ELECTION_TIMER\\);      votedFor.stream().skip(1).findAny().get(); The code got as far as; RaftNode.becomeLeaderIfElected
+            aFollowerCommitsOnlyEntriesKnownToMatchTheLeadersLog;     RaftNode;   prevLogIndex \\+ request.getEntriesCount\\(\\)\\)\\); log.lastIndex()));        n1 called StateMachine.apply;  RaftNode.applyCommitted
+            aLeaderCommitsTheEntriesThatAFollowerAcknowledges;        RaftNode;   index > commitIndex && log.term;              index < 0 && log.term;           n1 turned away;                RaftNode.advanceCommitIndex
             """)
     void theReportNamesTheLineThatHasActed(
             String test, String type, String correct, String wrong, String sentence, String method, @TempDir Path home) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -17,7 +18,9 @@ import tools.jackson.databind.JsonNode;
 public enum NamedLine {
     /** In a method that the patch has changed. */
     CHANGED_METHOD,
-    /** In another method. */
+    /** In another method, but a further line of the report lies in a changed one. */
+    FURTHER_LINE,
+    /** All lines of the report lie in other methods. */
     ELSEWHERE,
     /** The report names no line. */
     NONE,
@@ -26,16 +29,20 @@ public enum NamedLine {
 
     /** {@code changedFiles} has the new content of each file of the reference that the patch changes. */
     static NamedLine of(List<Place> places, JsonNode timeline, Map<Path, String> changedFiles) {
-        if (places.isEmpty()) {
+        List<Place> all = places.stream()
+                .flatMap(place -> Stream.concat(Stream.of(place), place.callers().stream()))
+                .toList();
+        Predicate<Place> isChanged = place -> changedFiles.entrySet().stream()
+                .filter(file -> file.getKey().endsWith(place.path()))
+                .anyMatch(file -> isInChangedMethod(place.line(), file.getKey(), file.getValue()));
+        if (all.isEmpty()) {
             return NONE;
-        } else if (!places.stream().allMatch(place -> isOnPage(place, timeline))) {
+        } else if (!all.stream().allMatch(place -> isOnPage(place, timeline))) {
             return NOT_ON_PAGE;
+        } else if (isChanged.test(all.getFirst())) {
+            return CHANGED_METHOD;
         }
-        Place first = places.getFirst();
-        boolean isChanged = changedFiles.entrySet().stream()
-                .filter(file -> file.getKey().endsWith(first.path()))
-                .anyMatch(file -> isInChangedMethod(first.line(), file.getKey(), file.getValue()));
-        return isChanged ? CHANGED_METHOD : ELSEWHERE;
+        return all.stream().anyMatch(isChanged) ? FURTHER_LINE : ELSEWHERE;
     }
 
     private static boolean isOnPage(Place place, JsonNode timeline) {

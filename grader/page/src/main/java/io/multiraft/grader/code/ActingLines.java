@@ -5,19 +5,23 @@ import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.multiraft.grader.probe.MethodCall;
+import io.multiraft.grader.probe.ProbedMethod;
 import io.multiraft.grader.probe.ProbedMethod.Block;
 import io.multiraft.grader.probe.Recording.CallLine;
 import io.multiraft.service.ExecutionResult;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the line of the student that has performed an action in one event. A helper without branches does the same for
- * all its callers, so the line that has called it stands for it.
+ * Finds the line of the student that has performed an action in one event. A helper that acts without a condition does
+ * the same for all its callers, so the line that has called it stands for it.
  *
  * @param bucket calls that are only about other buckets are passed over
  */
@@ -39,12 +43,14 @@ public record ActingLines(RecordedCode code, MethodSources sources, int bucket) 
 
     /** The line that has sent the message {@code payload}. */
     public Optional<CallLine> thatSent(ByteString payload) {
-        return lastWithNote(note -> payload.equals(note.payload()));
+        return withNote(note -> payload.equals(note.payload()));
     }
 
     /** The line that has chosen the reply {@code payload} and returned it to its sender, or else has sent it. */
     public Optional<CallLine> thatReplied(ByteString payload) {
-        return originOf(payload).or(() -> thatSent(payload));
+        return originOf(payload)
+                .or(() -> thatSent(payload))
+                .or(() -> linesThatReturned(payload).findFirst());
     }
 
     /** The line that has chosen the result of the call with which the event has begun. */
@@ -59,12 +65,17 @@ public record ActingLines(RecordedCode code, MethodSources sources, int bucket) 
 
     /** The innermost call with a choice that has returned {@code value}. */
     private Optional<CallLine> originOf(Object value) {
-        return code.calls().stream()
+        return linesThatReturned(value)
                 .filter(this::decides)
+                .max(Comparator.comparingInt(line -> line.call().depth()));
+    }
+
+    private Stream<CallLine> linesThatReturned(Object value) {
+        return code.calls().stream()
+                .filter(call -> sources.isOwn(call) && !code.isAside(call, bucket))
                 .flatMap(call -> call.resultFor(bucket).stream()
                         .filter(result -> carries(value, result.value()))
-                        .map(result -> new CallLine(call, result.line())))
-                .max(Comparator.comparingInt(line -> line.call().depth()));
+                        .map(result -> new CallLine(call, result.line())));
     }
 
     /** It runs no code under test. Equal numbers and truth values come from everywhere, so they do not count. */
@@ -87,26 +98,67 @@ public record ActingLines(RecordedCode code, MethodSources sources, int bucket) 
                 .flatMap(line -> deciding(line).stream()));
     }
 
-    /** The line of the last note that meets {@code condition}. */
-    public Optional<CallLine> lastWithNote(Predicate<PendingNote> condition) {
-        return Streams.findLast(code.notes().stream()
+    /** The line of the first note that meets {@code condition}. */
+    public Optional<CallLine> withNote(Predicate<PendingNote> condition) {
+        return code.notes().stream()
                 .filter(note -> note.place() != null && condition.test(note))
-                .flatMap(note -> deciding(note.place()).stream()));
+                .flatMap(note -> deciding(note.place()).stream())
+                .findFirst();
     }
 
-    /** {@code line} or one that has led to it: the innermost in a method with a choice, or else in an own method. */
+    /** Of {@code line} and those that have led to it, the innermost one behind a condition, or else the innermost own one. */
     private Optional<CallLine> deciding(CallLine line) {
-        List<MethodCall> chain = code.withCallers(line.call());
-        return lineInChain(chain, line, this::decides).or(() -> lineInChain(chain, line, sources::isOwn));
+        List<CallLine> own = withCallers(line).stream()
+                .filter(each -> sources.isOwn(each.call()))
+                .toList();
+        return own.stream().filter(this::decides).findFirst().or(own.stream()::findFirst);
     }
 
-    private static Optional<CallLine> lineInChain(List<MethodCall> chain, CallLine line, Predicate<MethodCall> isWanted) {
-        for (int i = 0; i < chain.size(); i++) {
-            if (isWanted.test(chain.get(i))) {
-                return i == 0 ? Optional.of(line) : callOf(chain.get(i - 1), chain.get(i));
-            }
+    /** The student's lines that have led to {@code line}, the innermost first, as far as the recording shows them. */
+    public List<CallLine> callersOf(CallLine line) {
+        return withCallers(line).stream()
+                .skip(1)
+                .filter(each -> sources.isOwn(each.call()))
+                .toList();
+    }
+
+    private List<CallLine> withCallers(CallLine line) {
+        List<MethodCall> chain = code.withCallers(line.call());
+        List<CallLine> lines = new ArrayList<>(List.of(line));
+        for (int i = 1; i < chain.size(); i++) {
+            callOf(chain.get(i - 1), chain.get(i)).ifPresent(lines::add);
         }
-        return Optional.empty();
+        return lines;
+    }
+
+    /** If the last condition before {@code line} has asked a method of the student, the line that has returned the answer. */
+    public Optional<CallLine> answerBefore(CallLine line) {
+        int condition = lastConditionBefore(line).orElse(0);
+        List<String> asked = line.call().blocks().stream()
+                .filter(block -> block.line() == condition && hasSkippedWorkAfter(condition, line.call()))
+                .flatMap(block -> block.content().methods().stream())
+                .toList();
+        return Streams.findLast(code.within(line.call()).stream()
+                .filter(call -> asked.contains(call.method().qualifiedName()))
+                .filter(call -> sources.isDecision(call) && !code.isAside(call, bucket))
+                .flatMap(call -> call.resultFor(bucket).stream().map(result -> new CallLine(call, result.line()))));
+    }
+
+    /** A condition that only chooses a value has not decided what the method does. */
+    private static boolean hasSkippedWorkAfter(int line, MethodCall call) {
+        ProbedMethod method = call.method();
+        return IntStream.range(method.firstBlock(), method.endBlock())
+                .filter(number -> !call.hasRun(number))
+                .mapToObj(method.blocks()::get)
+                .anyMatch(block -> block.line() >= line
+                        && (block.content().acts() || block.content().returnsValue()));
+    }
+
+    private static OptionalInt lastConditionBefore(CallLine line) {
+        return line.call().blocks().stream()
+                .filter(block -> block.content().hasCondition() && block.line() <= line.line())
+                .mapToInt(Block::line)
+                .max();
     }
 
     /** Empty if several lines of {@code caller} can have made the call, because the recording does not say which. */
@@ -119,7 +171,7 @@ public record ActingLines(RecordedCode code, MethodSources sources, int bucket) 
         return lines.size() == 1 ? Optional.of(new CallLine(caller, lines.getFirst())) : Optional.empty();
     }
 
-    private boolean decides(MethodCall call) {
-        return sources.isOwn(call) && call.method().hasBranches() && !code.isAside(call, bucket);
+    private boolean decides(CallLine line) {
+        return lastConditionBefore(line).isPresent() && !code.isAside(line.call(), bucket);
     }
 }

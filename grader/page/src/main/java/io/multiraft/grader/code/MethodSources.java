@@ -9,6 +9,7 @@ import io.multiraft.grader.probe.ProbedMethod;
 import io.multiraft.grader.probe.Recording;
 import io.multiraft.grader.text.Text;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -44,7 +45,8 @@ public final class MethodSources {
                 method.name(),
                 method.path(),
                 line.line(),
-                excerpt.statementAt(line.line()));
+                excerpt.statementAt(line.line()),
+                List.of());
     }
 
     public boolean isOfLowerLayer(MethodCall call) {

@@ -11,5 +11,11 @@ import java.util.List;
  * @param method such as {@code RaftNode.requestVote}
  * @param path of its file, relative to the source folder
  * @param statement the text of the statement to which the line belongs
+ * @param callers the lines that have led to it, the innermost first. Their sentences have only their files and numbers
  */
-public record Place(long event, String sentence, String method, String path, int line, List<String> statement) {}
+public record Place(long event, String sentence, String method, String path, int line, List<String> statement, List<Place> callers) {
+    /** This place with these callers. */
+    public Place calledFrom(List<Place> lines) {
+        return new Place(event, sentence, method, path, line, statement, lines);
+    }
+}

@@ -6,6 +6,7 @@ import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.ProbedMethod;
 import io.multiraft.grader.probe.ProbedMethod.Block;
 import io.multiraft.grader.probe.Recording.CallLine;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,24 +17,19 @@ import java.util.Optional;
  * @param bucket calls that are only about other buckets are passed over
  */
 public record TurningPoints(RecordedCode code, MethodSources sources, int bucket) {
-    /** The condition of the call that began last among those that have turned away. */
-    public Optional<CallLine> last() {
-        return Streams.findLast(code.calls().stream()
+    /**
+     * The last such condition in one of the {@code methods}. Most events also pass conditions that
+     * concern other work, so without these methods, there is an answer only if the code has turned away just once.
+     */
+    public Optional<CallLine> lastIn(Collection<String> methods) {
+        List<CallLine> all = code.calls().stream()
                 .filter(call -> sources.isOwn(call) && !code.isAside(call, bucket))
                 .filter(call -> !(call.resultFor(bucket).orElse(null) instanceof MethodCall.Result(Boolean _, _)))
-                .flatMap(call -> in(call).stream()));
-    }
-
-    /** If {@code condition} has asked a method of the student, the line at which that has returned its answer. */
-    public Optional<CallLine> answerTo(CallLine condition) {
-        List<String> asked = condition.call().blocks().stream()
-                .filter(block -> block.line() == condition.line())
-                .flatMap(block -> block.content().methods().stream())
+                .flatMap(call -> in(call).stream())
                 .toList();
-        return Streams.findLast(code.within(condition.call()).stream()
-                .filter(call -> asked.contains(call.method().qualifiedName()))
-                .filter(call -> sources.isDecision(call) && !code.isAside(call, bucket))
-                .flatMap(call -> call.resultFor(bucket).stream().map(result -> new CallLine(call, result.line()))));
+        return Streams.findLast(all.stream()
+                        .filter(line -> methods.contains(line.call().method().qualifiedName())))
+                .or(() -> all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty());
     }
 
     private static Optional<CallLine> in(MethodCall call) {

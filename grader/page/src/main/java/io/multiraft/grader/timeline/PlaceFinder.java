@@ -11,6 +11,7 @@ import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.PendingNote;
 import io.multiraft.grader.code.Place;
 import io.multiraft.grader.code.TurningPoints;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.probe.Recording.CallLine;
 import io.multiraft.grader.text.Text;
 import java.util.List;
@@ -29,28 +30,43 @@ import java.util.stream.Stream;
  * @param cause the first wrong action, or else the finding
  */
 record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
+    private static final int MAX_CALLERS = 4;
+
     /** A line that has run in the event at this position of the timeline. */
     record Found(int event, CallLine line, Place place) {}
 
-    /** The lines of one event, the main one first. */
+    /** The lines of one event: the main one, and the one from which the condition before it has got its answer. */
     List<Found> find(Optional<Diagnosis> diagnosis) {
         if (run.lab() == 0 || run.size() == 0) {
             return List.of();
         }
         Optional<Diagnosis.WrongAction> wrong = diagnosis.flatMap(Diagnosis::wrongAction);
-        if (wrong.isPresent()) {
-            return wrong.get().event().position().stream()
-                    .flatMap(event -> ofWrongAction(event, wrong.get().action()).stream())
+        if (wrong.isEmpty() && cause.property() == Property.CRASH) {
+            return run.before(run.size())
+                    .limit(2) // the last event may only say that the run has ended
+                    .mapToObj(this::exception)
+                    .flatMap(Optional::stream)
+                    .limit(1)
                     .toList();
-        } else if (cause.property() == Property.CRASH) {
-            // the last event may only say that the run has ended
-            return first(run.before(run.size()).limit(2).boxed(), event -> exception(event).stream().toList());
         }
-        return first(suspects(), this::ofFinding);
+        Optional<Found> main = wrong.isPresent()
+                ? wrong.get().event().position().flatMap(event -> ofWrongAction(event, wrong.get().action()))
+                : suspects().flatMap(event -> ofFinding(event).stream()).findFirst();
+        return main.map(this::withContext).orElse(List.of());
     }
 
-    private static List<Found> first(Stream<Integer> events, Function<Integer, List<Found>> find) {
-        return events.map(find).filter(found -> !found.isEmpty()).findFirst().orElse(List.of());
+    /** The facts of an exception name the callers already, so only the other actions need this. */
+    private List<Found> withContext(Found main) {
+        int event = main.event();
+        List<Place> callers = lines(event).callersOf(main.line()).stream()
+                .limit(MAX_CALLERS)
+                .map(line -> run.sources().placeOf(run.event(event).number, line, Text::verbatim))
+                .toList();
+        Optional<Found> answer =
+                at(event, lines(event).answerBefore(main.line()), place -> Text.of("place.answer", place));
+        return Stream.concat(
+                        Stream.of(new Found(event, main.line(), main.place().calledFrom(callers))), answer.stream())
+                .toList();
     }
 
     /** The event at which the page opens, and then the marked ones from the last to the first. */
@@ -74,16 +90,15 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
                 });
     }
 
-    private List<Found> ofWrongAction(int event, Diagnosis.Action action) {
+    private Optional<Found> ofWrongAction(int event, Diagnosis.Action action) {
         return message(event, sent -> action.payload().equals(Optional.of(sent.payload)))
                 .or(() -> call(event, action.givenMethods()))
-                .map(List::of)
-                .orElseGet(() -> ofFinding(event));
+                .or(() -> ofFinding(event));
     }
 
-    private List<Found> ofFinding(int event) {
+    private Optional<Found> ofFinding(int event) {
         if (kind().isEmpty()) {
-            return message(event, sent -> hasEndedRun(event, sent)).stream().toList();
+            return message(event, sent -> hasEndedRun(event, sent));
         }
         Optional<Found> action = switch (kind().get()) {
             case REQUEST -> preferringLast(event, sent -> !sent.reply);
@@ -98,7 +113,7 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
             case MISSING, DECLARATION -> Optional.empty();
         };
         boolean canBeMissing = kind().get() == ActionKind.MISSING || kind().get() == ActionKind.STATUS;
-        return action.map(List::of).orElseGet(() -> canBeMissing ? turningPoint(event) : List.of());
+        return action.or(() -> canBeMissing ? turningPoint(event) : Optional.empty());
     }
 
     // ---- messages -------------------------------------------------------------------------------------------------
@@ -147,7 +162,7 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
     }
 
     private Optional<Found> write(int event) {
-        return at(event, lines(event).lastWithNote(note -> note.kind() == EventCode.Kind.WRITE), place ->
+        return at(event, lines(event).withNote(note -> note.kind() == EventCode.Kind.WRITE), place ->
                 Text.of("place.write", actor(event), place));
     }
 
@@ -167,7 +182,7 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
         }
         return run.codeOf(event).notes().reversed().stream()
                 .filter(note -> note.value() instanceof Number value && value.longValue() == reported)
-                .flatMap(note -> at(event, lines(event).lastWithNote(note::equals), place ->
+                .flatMap(note -> at(event, lines(event).withNote(note::equals), place ->
                         Text.of("place.change", actor(event), nameOfField(note), reported, place)).stream())
                 .findFirst();
     }
@@ -183,14 +198,14 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
                 .or(() -> at(event, innermost, place -> Text.of("place.ended", place)));
     }
 
-    private List<Found> turningPoint(int event) {
-        TurningPoints points = new TurningPoints(run.codeOf(event), run.sources(), explanation.bucket());
-        Optional<CallLine> condition = points.last();
-        return Streams.concat(
-                        at(event, condition, place -> Text.of("place.turned-away", actor(event), place)).stream(),
-                        at(event, condition.flatMap(points::answerTo), place -> Text.of("place.answer", place))
-                                .stream())
+    private Optional<Found> turningPoint(int event) {
+        List<String> ofRules = Rule.findAll(cause.reportedRules()).stream()
+                .flatMap(rule -> rule.task().stream())
+                .flatMap(task -> task.methods().stream())
                 .toList();
+        Optional<CallLine> condition =
+                new TurningPoints(run.codeOf(event), run.sources(), explanation.bucket()).lastIn(ofRules);
+        return at(event, condition, place -> Text.of("place.turned-away", actor(event), place));
     }
 
     private ActingLines lines(int event) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.check.ActionKind;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.Place;
@@ -103,6 +104,10 @@ public final class FailureAnswers {
             paragraphs.print(label, UntrustedText.printable(place.sentence()));
             paragraphs.printCode(
                     place.statement().stream().map(UntrustedText::printable).toList());
+            if (!place.callers().isEmpty()) {
+                Text callers = Text.list(Lists.transform(place.callers(), Place::sentence));
+                paragraphs.print("", UntrustedText.printable(Text.format("place.called-from", callers)));
+            }
             label = "";
         }
         List<String> others = Stream.concat(
