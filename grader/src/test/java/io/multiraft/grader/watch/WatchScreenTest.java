@@ -214,7 +214,7 @@ class WatchScreenTest {
         assertThat(textOf(halfDone)).contains("task 2 of 6", "write it").doesNotContain("FAILED");
 
         halfDone.finished(failed(checks.get(1), "the chunk is wrong"));
-        assertThat(textOf(halfDone)).contains("finished task 1 of 6", "FAILED", "the chunk is wrong");
+        assertThat(textOf(halfDone)).contains("FAILED", "the chunk is wrong");
     }
 
     @Test

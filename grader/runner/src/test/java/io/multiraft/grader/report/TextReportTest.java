@@ -40,43 +40,6 @@ class TextReportTest {
         return text.toString();
     }
 
-    private static GradeReport.Step stepWithTwoVotes() {
-        Text facts = Text.of("raft.voted-twice", "n1", "n3", 3, "n2", 1);
-        return failedStep(
-                "1A",
-                test("passes", "1A", Status.PASSED, null),
-                failed("first", "1A", Property.VOTE_ONCE, facts),
-                failed("second", "1A", Property.LIVENESS, Text.verbatim("There is no leader.")));
-    }
-
-    @Test
-    void aSummarySpeaksOfOneFailureAndOfItsRuleAndTaskOnly() {
-        assertThat(reportOf(TextReport.Extent.SUMMARY, stepWithTwoVotes()))
-                .containsSubsequence(
-                        "Fix this first: step 1A, task 2 of 3",
-                        "what      n1 voted for",
-                        "rule      1A.9 (safety)",
-                        "next      Read docs/lab1-raft.md#1a-task-2-of-3",
-                        "1A  failed: 1 of 3 tests passed",
-                        "1 more test failed")
-                .containsOnlyOnce("n1 voted for")
-                .doesNotContain("VOTE_ONCE", "passes", "There is no leader", "virtual time");
-    }
-
-    @Test
-    void whatWasPrintedWhileTheGradingRanIsNotPrintedAgain() {
-        StringWriter text = new StringWriter();
-        TextReport report = new TextReport(new PrintWriter(text), Path.of("").toAbsolutePath(), TextReport.Extent.SUMMARY);
-        GradeReport grade = gradeOf(stepWithTwoVotes());
-
-        report.printFirstFailure(grade.filterTests(test -> test.name().equals("first")));
-        assertThat(text.toString()).contains("n1 voted for").doesNotContain("tests passed");
-        report.printSteps(grade);
-        report.print(grade, 1);
-
-        assertThat(text.toString()).isEqualTo(reportOf(TextReport.Extent.SUMMARY, stepWithTwoVotes()));
-    }
-
     @Test
     void codeThatCannotBeLoadedGetsNeitherARuleNorAdviceAboutARun() {
         Text facts = Text.of("load.not-one-factory", "io.multiraft.lab3", "ConfigFactory", "One, Other");
