@@ -24,7 +24,8 @@ import java.util.function.Consumer;
  *
  * <p>Entries and confirmed reads run at once, until they have used up the budget of the current <i>turn</i>. The rest
  * waits, in order, for a timer that begins the next turn. To Raft, a waiting entry counts as applied. It is still in the
- * log, because the service compacts only what it has seen, so a crash loses nothing.
+ * log, because the service compacts only what it has seen, so a crash loses nothing. Entries that a follower
+ * commits while it receives new ones also wait for the next turn ({@link #postponeDuring}).
  */
 final class ApplyQueue implements StateMachine {
     /** With the entry that exceeds it, the writes of a turn still fit into a segment of the write-ahead log. */
@@ -57,6 +58,7 @@ final class ApplyQueue implements StateMachine {
     private long waitingBytes;
     private long turnBytes;
     private boolean isRunning;
+    private boolean isPostponing;
     private boolean isNextTurnScheduled;
     private OptionalLong indexAheadOfSnapshot = OptionalLong.empty();
 
@@ -102,6 +104,22 @@ final class ApplyQueue implements StateMachine {
             runTasks();
         } else {
             onResult.accept(result);
+        }
+    }
+
+    /**
+     * Runs {@code handler}, and lets the entries that it commits wait for the next turn. A follower thus replies before
+     * it applies, and the leader does not wait for work that the reply does not depend on.
+     */
+    void postponeDuring(Runnable handler) {
+        isPostponing = true;
+        try {
+            handler.run();
+        } finally {
+            isPostponing = false;
+        }
+        if (!tasks.isEmpty()) {
+            scheduleNextTurn();
         }
     }
 
@@ -180,8 +198,8 @@ final class ApplyQueue implements StateMachine {
     }
 
     private void runTasks() {
-        if (isRunning) {
-            return; // a task has called Raft, and the loop below also runs what that has added
+        if (isRunning || isPostponing) {
+            return; // the loop below or the next turn runs what has been added
         }
         isRunning = true;
         try {
@@ -191,7 +209,13 @@ final class ApplyQueue implements StateMachine {
         } finally {
             isRunning = false;
         }
-        if (turnBytes >= MIN_TURN_BYTES && !isNextTurnScheduled) {
+        if (turnBytes >= MIN_TURN_BYTES) {
+            scheduleNextTurn();
+        }
+    }
+
+    private void scheduleNextTurn() {
+        if (!isNextTurnScheduled) {
             isNextTurnScheduled = true;
             pace.runInNextBatch(this::beginTurn);
         }

@@ -13,6 +13,7 @@ import io.multiraft.node.NodeContext;
 import io.multiraft.node.Reply;
 import io.multiraft.node.Services;
 import io.multiraft.raft.StateMachine;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
@@ -169,11 +170,18 @@ final class Pacing implements ApplyQueue.Pace {
         @Override
         public <Q, R> void handleAsync(MethodDescriptor<Q, R> rpc, BiConsumer<Q, Reply<R>> handler) {
             services.handleAsync(rpc, (request, reply) -> {
-                if (!mustDrop(request)) {
-                    handler.accept(request, message -> {
-                        reply.send(message);
-                        workBytes += sizeOf(message);
-                    });
+                if (mustDrop(request)) {
+                    return;
+                }
+                Reply<R> measured = message -> {
+                    reply.send(message);
+                    workBytes += sizeOf(message);
+                };
+                boolean hasEntries = request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0;
+                if (hasEntries && queue.isPresent()) {
+                    queue.get().postponeDuring(() -> handler.accept(request, measured));
+                } else {
+                    handler.accept(request, measured);
                 }
             });
         }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * Lets the host reach the Raft of a server, which the server's replicated service creates and keeps to itself. The
  * service is given this factory instead of the real one, and needs no code for transfers and membership changes.
  * Its requests to compact the log go through a {@link LogRetention}, and its entries and reads through an
- * {@link ApplyQueue}.
+ * {@link ApplyQueue}. Reads that arrive together share a read index ({@link ReadBatcher}).
  */
 public final class RaftAccess implements RaftFactory {
     private final RaftFactory factory;
@@ -114,6 +114,7 @@ public final class RaftAccess implements RaftFactory {
     private final class HostedRaft implements Raft {
         private final Raft raft;
         private final ApplyQueue queue;
+        private ReadBatcher reads;
 
         HostedRaft(Raft raft, ApplyQueue queue) {
             this.raft = raft;
@@ -131,6 +132,7 @@ public final class RaftAccess implements RaftFactory {
 
         @Override
         public void start(NodeContext context, Services services) {
+            reads = new ReadBatcher(context, raft::readIndex);
             raft.start(context, services);
         }
 
@@ -146,7 +148,7 @@ public final class RaftAccess implements RaftFactory {
 
         @Override
         public void readIndex(Consumer<ReadIndex> onResult) {
-            raft.readIndex(result -> queue.completeRead(result, onResult));
+            reads.add(result -> queue.completeRead(result, onResult));
         }
 
         @Override

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -80,8 +81,10 @@ class ApplyQueueTest {
     void start() {
         Node node = (nodeContext, services) -> {
             context = nodeContext;
-            services.handle(
-                    RaftServiceGrpc.getAppendEntriesMethod(), request -> AppendEntriesReply.getDefaultInstance());
+            services.handle(RaftServiceGrpc.getAppendEntriesMethod(), request -> {
+                commit((int) Math.max(0, request.getLeaderCommit() - queue.appliedIndex()), SMALL);
+                return AppendEntriesReply.getDefaultInstance();
+            });
             services.handle(
                     RaftServiceGrpc.getInstallSnapshotMethod(), request -> InstallSnapshotReply.getDefaultInstance());
         };
@@ -134,6 +137,48 @@ class ApplyQueueTest {
     void aWholeBatchOfLargeCommandsIsAppliedAtOnce() {
         commit(8, LARGE);
         assertThat(applied).hasSize(8);
+    }
+
+    @Test
+    void aFollowerRepliesToNewEntriesBeforeItAppliesTheCommittedOnes() {
+        AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
+                .addEntries(LogEntry.newBuilder().setCommand(SMALL))
+                .setLeaderCommit(2)
+                .build();
+        assertThat(isAnswered(RaftServiceGrpc.getAppendEntriesMethod(), request))
+                .isTrue();
+        assertThat(applied).isEmpty();
+        fireAllTimers();
+        assertThat(applied).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void aHeartbeatAppliesItsEntriesAtOnce() {
+        AppendEntriesRequest heartbeat =
+                AppendEntriesRequest.newBuilder().setLeaderCommit(2).build();
+        assertThat(isAnswered(RaftServiceGrpc.getAppendEntriesMethod(), heartbeat))
+                .isTrue();
+        assertThat(applied).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void theReadsOfABatchShareOneIndexButALaterReadDoesNot() {
+        List<Consumer<ReadIndex>> requests = new ArrayList<>();
+        List<ReadIndex> results = new ArrayList<>();
+        ReadBatcher reads = new ReadBatcher(context, requests::add);
+        reads.add(results::add);
+        reads.add(results::add);
+        assertThat(requests).isEmpty();
+        fireAllTimers();
+        reads.add(results::add);
+        fireAllTimers();
+
+        ReadIndex first = new ReadIndex.Ready(7);
+        ReadIndex second = new ReadIndex.NotLeader(Optional.empty());
+        assertThat(requests).hasSize(2);
+        requests.get(0).accept(first);
+        requests.get(1).accept(second);
+        assertThat(results).containsExactly(first, first, second);
     }
 
     @Test
