@@ -3,12 +3,30 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.harness.ProtocolText;
+import io.multiraft.grader.lab2.harness.KvHarness;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.shrink.Shrinker;
+import io.multiraft.grader.sim.DiskModel;
+import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Story;
 import io.multiraft.grader.text.StoredText;
 import io.multiraft.grader.text.Text;
+import io.multiraft.grader.timeline.TimelinePage;
+import io.multiraft.grader.timeline.TimelineRecorder;
+import io.multiraft.kv.KvCommands;
+import io.multiraft.kv.KvLimits;
+import io.multiraft.kv.rpc.KvRequest;
+import io.multiraft.kv.rpc.KvServiceGrpc;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import io.multiraft.service.ServiceOptions;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +65,7 @@ class EvidenceOfFailuresTest {
 
     @Test
     @Tag("release")
-    void aStaleReadIsMarkedWithTheWriteThatItMissesAndTheLeaderThatHasExecutedIt() {
+    void aStaleReadIsMarkedWithTheWriteThatItMissesAndTheNewLeader() {
         PlantedBug bug = plant(
                 "resultsAreLinearizableUnderRandomFaults",
                 "Replica",
@@ -56,8 +74,13 @@ class EvidenceOfFailuresTest {
                         + " completeRead(request.command(), pendingRequest); return; } $0");
 
         assertThat(bug.timeline.has("omission")).isTrue();
-        assertThat(bug.failure.message()).contains("Compare it with");
-        assertThat(marks(bug)).anyMatch(mark -> mark.startsWith("becomes leader"));
+        String token = bug.failure.message().replaceFirst("The append of token (\\S+) .*", "$1");
+        assertThat(marks(bug))
+                .contains("becomes leader of term 2")
+                .filteredOn(mark -> mark.startsWith("applies"))
+                .singleElement()
+                .asString()
+                .contains(token);
     }
 
     @Test
@@ -70,7 +93,7 @@ class EvidenceOfFailuresTest {
 
         assertThat(bug.failure.message()).contains("lacks").doesNotContain("cut short");
         String token = bug.failure.message().replaceFirst(".* lacks \"(.*?)\".*", "$1");
-        assertThat(marks(bug)).anyMatch(mark -> mark.startsWith("applies") && mark.contains(token));
+        assertThat(marks(bug)).anyMatch(mark -> mark.startsWith("stores k0") && mark.contains(token));
         // each value ends with the token that was appended last
         assertThat(bug.timeline.path("events").valueStream().map(event -> event.path("marks").findValuesAsString("text")))
                 .filteredOn(marks -> marks.toString().matches(".*applies entry \\d+: append k0 \"[^\"]*\" \\([^)]*\\), stores k0.*"))
@@ -136,10 +159,10 @@ class EvidenceOfFailuresTest {
     @Test
     void theCodeOfAWriteLacksTheReadsOfTheGrader() {
         PlantedBug bug = plant(
-                "aCommandAfterTheLossOfItsBucketInTheLogIsRejected",
+                "theOwnerIsCheckedWhenACommandIsExecuted",
                 "ShardApplication",
-                "return group.serves\\(bucket\\)",
-                "return true");
+                "return group.serves\\(bucket\\)\n",
+"return true");
 
         List<JsonNode> puts = bug.timeline.path("events").valueStream()
                 .filter(event -> event.has("code") && event.path("marks").toString().matches(".*applies entry [^;]*: put .*stores .*"))
@@ -153,8 +176,27 @@ class EvidenceOfFailuresTest {
 
     @Test
     void aPutThatIsExecutedAgainIsNotShownLikeARefusedDuplicate() {
-        PlantedBug bug = plant("duplicatesAreRecognisedInAnyOrder", "Sessions", "sequence > session", "sequence >= session");
+        Simulation simulation = new Simulation(1, NetworkModel.IN_ORDER, DiskModel.FAST);
+        TimelineRecorder recorder = new TimelineRecorder(_ -> {}).withVariablesFrom(0);
+        simulation.recordTo(recorder, new ProtocolText());
+        Address server = new Address("n1");
+        Implementations code = new Implementations(RunFixture.reference(List.of(Layer.RAFT, Layer.KV)));
+        simulation.addNode(server, KvHarness.serverFactory(code, List.of(server), ServiceOptions.DEFAULT, KvLimits.DEFAULT));
+        ScriptedPeer client = simulation.addScriptedPeer(new Address("c1"));
+        simulation.runUntil(1_000_000);
 
-        assertThat(marks(bug)).anyMatch(mark -> mark.startsWith("executes the write, and stores the same value"));
+        for (long sequence : List.of(1L, 1L, 2L)) {
+            KvRequest put = KvRequest.newBuilder()
+                    .setClientId(7)
+                    .setSequence(sequence)
+                    .setCommand(KvCommands.command(Operation.PUT, "k", "v"))
+                    .build();
+            client.send(server, KvServiceGrpc.getDoCommandMethod(), put);
+            simulation.runUntil(simulation.nowMicros() + 100_000);
+        }
+
+        assertThat(TimelinePage.embeddable(recorder.finish(Optional.empty())))
+                .containsSubsequence("stores k = ", "leaves k unchanged", "executes the write, and stores the same value of k again")
+                .containsOnlyOnce("leaves k unchanged");
     }
 }

@@ -40,7 +40,7 @@ record NamedEvents(
                         finding.facts().parts().flatMap(part -> applicationOfEntryIn(part).stream()),
                         operations.writesNamedIn(finding.facts().arguments())
                                 .flatMap(this::executionsOf)
-                                .flatMap(execution -> Stream.concat(Stream.of(execution), electionBefore(execution).stream())))
+                                .flatMap(execution -> Stream.concat(Stream.of(execution), changeOfLeaderAround(execution).stream())))
                 .toList();
     }
 
@@ -96,16 +96,21 @@ record NamedEvents(
                 : effective.stream();
     }
 
-    /** If another server has sent the wrong result: how the server of {@code execution} has become the leader. */
-    private Optional<Integer> electionBefore(int execution) {
-        Integer lane = events.get(execution).lane;
-        boolean hasOtherReplied = operations.operations().stream()
+    /** If another server of the group has sent the wrong result: the last election that one of the two has won by then. */
+    private Optional<Integer> changeOfLeaderAround(int execution) {
+        Integer writer = events.get(execution).lane;
+        return operations.operations().stream()
                 .filter(operation -> operation.problem() != null && operation.to() != null)
                 .flatMap(wrong -> Stream.ofNullable(events.get(wrong.to()).cause))
-                .anyMatch(reply -> !lane.equals(events.get(reply).lane)
-                        && laneOf(reply).group().equals(laneOf(execution).group()));
-        return IntStream.iterate(execution, index -> hasOtherReplied && index >= 0, index -> index - 1)
-                .filter(index -> lane.equals(events.get(index).lane) && events.get(index).hasMark(MarkKind.LEADER))
+                .filter(reply -> !writer.equals(events.get(reply).lane)
+                        && laneOf(reply).group().equals(laneOf(execution).group()))
+                .findFirst()
+                .flatMap(reply -> lastElection(List.of(writer, events.get(reply).lane), reply));
+    }
+
+    private Optional<Integer> lastElection(List<Integer> servers, int lastEvent) {
+        return IntStream.iterate(lastEvent, index -> index >= 0, index -> index - 1)
+                .filter(index -> events.get(index).hasMark(MarkKind.LEADER) && servers.contains(events.get(index).lane))
                 .boxed()
                 .findFirst();
     }
