@@ -94,6 +94,8 @@ class EvidenceOfFailuresTest {
         assertThat(bug.failure.message()).contains("lacks").doesNotContain("cut short");
         String token = bug.failure.message().replaceFirst(".* lacks \"(.*?)\".*", "$1");
         assertThat(marks(bug)).anyMatch(mark -> mark.startsWith("stores k0") && mark.contains(token));
+        assertThat(marks(bug)).noneMatch(mark -> mark.startsWith("appends entry"));
+        assertThat(bug.timeline.path("operations").findValues("order")).isEmpty();
         // each value ends with the token that was appended last
         assertThat(bug.timeline.path("events").valueStream().map(event -> event.path("marks").findValuesAsString("text")))
                 .filteredOn(marks -> marks.toString().matches(".*applies entry \\d+: append k0 \"[^\"]*\" \\([^)]*\\), stores k0.*"))

@@ -43,7 +43,8 @@ const MAX_NODES_AT_FULL_SIZE = 12;
 const AREA_PER_NODE = 90_000;
 
 /** Text must stay readable, so a system that does not fit at the smallest scale has to be scrolled. */
-const SCALES = [1.5, 1.35, 1.2, 1.1, 1, 0.94, 0.88, 0.82, 0.76];
+const SMALLEST_SCALE = 0.76;
+const SCALES = [1.5, 1.35, 1.2, 1.1, 1, 0.94, 0.88, 0.82, SMALLEST_SCALE];
 
 /**
  * Arranges cards in a ring: the first alone if their number is odd, and the others in pairs.
@@ -179,17 +180,21 @@ export class Picture {
     }
   }
 
-  /** Chooses the largest scale at which all cards fit, and measures them. */
+  /** Chooses the largest scale at which all cards fit, and measures them. A low picture moves its clients up. */
   #fit() {
     const { offsetWidth: width, offsetHeight: height } = part(this.id);
     const cards = /** @type {HTMLElement[]} */ ([...this.stage.querySelectorAll('.node')]);
-    let fits = false;
-    for (const scale of SCALES) {
-      if (scale > 1 && cards.length * AREA_PER_NODE * scale ** 2 > width * height) continue;
+    const fitsAt = (/** @type {number} */ scale) => {
+      if (scale > 1 && cards.length * AREA_PER_NODE * scale ** 2 > width * height) return false;
       const size = `min-width:${(width - 1) / scale}px;min-height:${(height - 1) / scale}px`;
       this.stage.style.cssText = `${size};scale:${scale}`;
-      fits = this.stage.offsetWidth * scale <= width && this.stage.offsetHeight * scale <= height;
-      if (fits) break;
+      return this.stage.offsetWidth * scale <= width && this.stage.offsetHeight * scale <= height;
+    };
+    this.stage.classList.remove('low');
+    let fits = SCALES.some(fitsAt);
+    if (!fits && this.stage.offsetHeight * SMALLEST_SCALE > height) {
+      this.stage.classList.add('low');
+      fits = SCALES.some(fitsAt);
     }
     part(this.id).style.overflow = fits ? 'clip' : 'auto';
     this.#boxes = Object.fromEntries(cards.map((each) => [each.dataset.node, boxOf(each)]));

@@ -209,6 +209,22 @@ class ExplorePageTest {
     }
 
     @Test
+    void theButtonsOfTheClientsAreInSightInALowWindow() throws IOException, InterruptedException {
+        open("system sharded 3;join admin 1 2;run 2s;put c1 k v1;put c2 m v2;run 1s;move admin 1 1;run 1s", true);
+
+        resize(1366, 650);
+
+        assertThat(browser.isOnScreen("[data-node=c1] .command")).isTrue();
+        assertThat(browser.isOnScreen("[data-node=c2] .command")).isTrue();
+        resize(1280, 720);
+    }
+
+    private static void resize(int width, int height) throws IOException, InterruptedException {
+        browser.emulate(width, height, true);
+        browser.evaluate("dispatchEvent(new Event('resize'))");
+    }
+
+    @Test
     void anActionThatDoesNotFitIsNamedAndUndoRemovesOnlyIt() throws IOException, InterruptedException {
         open("timeout n1;deliver n1 n2;deliver n2 n1;deliver n3 n1;settle", /* reducesMotion= */ true);
         assertThat(textOf("#outcome b")).startsWith("Action 4 does not fit");
@@ -229,8 +245,7 @@ class ExplorePageTest {
         assertThat(textOf("#remark")).startsWith("A rule is broken");
         assertThat(browser.isOnScreen("#remark")).isTrue();
         assertThat(browser.isOnScreen("#notice")).isTrue();
-        browser.emulate(1280, 720, true);
-        browser.evaluate("dispatchEvent(new Event('resize'))");
+        resize(1280, 720);
     }
 
     @Test

@@ -54,6 +54,9 @@ final class LeadingEvents {
         if (cause != null) {
             marked.add(cause);
         }
+        if (hasWriteForWrongResult()) {
+            return; // the last change before the result may be that of any other client
+        }
         Predicate<Event> isChange = other -> other.ranCode
                 && other.kind != EventKind.START
                 && (!other.marks.isEmpty() || !other.writes.isEmpty())
@@ -61,6 +64,12 @@ final class LeadingEvents {
         if (!markLastBefore(shown, isChange.and(other -> other.lane.equals(event.lane))) && cause == null) {
             markLastBefore(shown, isChange); // the test has brought the data from another node
         }
+    }
+
+    private boolean hasWriteForWrongResult() {
+        List<Timeline.Operation> operations = timeline.operations();
+        return operations.stream().anyMatch(each -> each.problem() != null && !each.writes())
+                && operations.stream().anyMatch(each -> each.writes() && marked.contains(each.from()));
     }
 
     /** The event that shows the violation best. The timeline must have a key event. */

@@ -81,14 +81,24 @@ function foldedRows(rows, words) {
 }
 
 /**
- * The rows of a table, of which all but the last `count` are folded.
+ * The rows of a table, of which all but the last `count` and the marked ones are folded.
  *
  * @param {HTMLElement[]} rows
  * @param {number} count
  * @param {string} words
  */
 export function earlierRows(rows, count, words) {
-  return [...foldedRows(rows.slice(0, -count), words), ...rows.slice(-count)];
+  const shown = [];
+  let folded = [];
+  for (const row of rows.slice(0, -count)) {
+    if (row.classList.contains('marked')) {
+      shown.push(...foldedRows(folded, words), row);
+      folded = [];
+    } else {
+      folded.push(row);
+    }
+  }
+  return [...shown, ...foldedRows(folded, words), ...rows.slice(-count)];
 }
 
 /**

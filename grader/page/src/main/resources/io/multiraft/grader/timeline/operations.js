@@ -78,7 +78,10 @@ export function wrongResultSection(run, index, select) {
     html(
       'tr',
       {
-        class: each.problem ? 'problem' : each === run.operationAt(index) ? 'changed' : '',
+        class: [
+          each.problem ? 'problem' : each === run.operationAt(index) ? 'changed' : '',
+          run.keyEvents.includes(each.to ?? each.from) ? 'marked' : '',
+        ].join(' '),
         onclick: () => select(each.to ?? each.from),
       },
       html('td', {}, each.problem ? '✗' : String(each.order ?? '')),

@@ -94,7 +94,7 @@ class ServerFactsTest {
         store("data", "bucket-0/generation-4/ex", Keys.ofText("!abc"));
         store("sessions", "client:77", Keys.ofLong(3).concat(Keys.ofText("reply")));
 
-        assertThat(update()).containsExactly("stores x = \"abc\"", "stores session c1 #3");
+        assertThat(update()).containsExactly("stores x = \"abc\" (as its get reads it)", "stores session c1 #3");
         assertThat(update()).isEmpty();
     }
 
@@ -105,7 +105,7 @@ class ServerFactsTest {
             store("data", "bucket-0/e" + key, Keys.ofText("!v"));
         }
 
-        assertThat(update()).containsExactly("stores 6 bytes = \"v\"", "stores 6 bytes (2) = \"v\"");
+        assertThat(update()).containsExactly("stores 6 bytes = \"v\" (as its get reads it)", "stores 6 bytes (2) = \"v\" (as its get reads it)");
     }
 
     @Test

@@ -251,10 +251,11 @@ class PageNavigationTest extends FailurePageTestBase {
         operations.add(new Timeline.Operation(0, "get", null, 95, 99, 0, null, "wrong", "k", false));
         open(
                 new Heading(true, "LINEARIZABILITY", "", "facts", null, null, "2A", "a test", List.of(), false, null),
-                new Timeline(lanes, events, messages, bands, operations, buckets, owners, List.of(99), 0, false));
+                new Timeline(lanes, events, messages, bands, operations, buckets, owners, List.of(21, 99), 0, false));
 
-        assertThat(browser.texts(".afterwards")).startsWith("\"….9;3.10;\"");
+        assertThat(browser.texts(".afterwards")).contains("\"….9;3.10;\"");
         assertThat(browser.evaluate("(({scrollWidth, clientWidth}) => scrollWidth <= clientWidth)(document.querySelector('.commands'))").asBoolean()).isTrue();
+        assertThat(browser.texts(".commands .earlier")).containsExactly("⋯ 3 earlier commands", "⋯ 5 earlier commands");
         browser.click(".commands .earlier");
         browser.click(".commands tr:nth-of-type(2) button");
         assertThat(shownEvent()).isEqualTo(555);

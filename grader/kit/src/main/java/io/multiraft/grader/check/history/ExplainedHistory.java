@@ -27,7 +27,7 @@ public record ExplainedHistory(
      * @param callIndex index of the call among all calls and returns
      * @param returnIndex index of the return, or {@link Operation#PENDING}
      * @param order position in the longest linearization that was found before the violation, from 1; 0 if the
-     *     operation is not part of it
+     *     operation is not part of it, or if the search for the possible states was cut short
      * @param stateAfter the state after the operation in this linearization; empty if {@code order} is 0
      * @param problem why the result is impossible; empty for all operations except the offending one
      * @param isRelated whether the explanation compares the offending operation with this one
@@ -60,8 +60,12 @@ public record ExplainedHistory(
         Optional<Verdict.NotLinearizable<I, O>> violation =
                 verdict instanceof Verdict.NotLinearizable<I, O> found ? Optional.of(found) : Optional.empty();
         S state = history.model().initial();
-        for (Operation<I, O> each :
-                violation.map(Verdict.NotLinearizable::longestLinearization).orElse(List.of())) {
+        // of many possible orders, one would only suggest that the others are wrong
+        List<Operation<I, O>> order = violation
+                .filter(found -> found.details().isExhaustive())
+                .map(Verdict.NotLinearizable::longestLinearization)
+                .orElse(List.of());
+        for (Operation<I, O> each : order) {
             state = history.model().step(state, each.input(), each.output()).orElse(state);
             places.put(
                     each.callIndex(),
