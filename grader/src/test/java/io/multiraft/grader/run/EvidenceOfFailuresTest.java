@@ -97,8 +97,12 @@ class EvidenceOfFailuresTest {
         assertThat(marks(bug)).noneMatch(mark -> mark.startsWith("appends entry"));
         assertThat(bug.timeline.path("operations").findValues("order")).isEmpty();
         // each value ends with the token that was appended last
-        assertThat(bug.timeline.path("events").valueStream().map(event -> event.path("marks").findValuesAsString("text")))
-                .filteredOn(marks -> marks.toString().matches(".*applies entry \\d+: append k0 \"[^\"]*\" \\([^)]*\\), stores k0.*"))
+        assertThat(bug.timeline
+                        .path("events")
+                        .valueStream()
+                        .map(event -> event.path("marks").findValuesAsString("text")))
+                .filteredOn(marks ->
+                        marks.toString().matches(".*applies entry \\d+: append k0 \"[^\"]*\" \\([^)]*\\), stores k0.*"))
                 .hasSizeGreaterThan(1)
                 .allMatch(marks -> marks.toString().matches(".*append k0 \"([^\"]*)\".*stores k0 = \"[^\"]*\\1\".*"));
     }
@@ -131,16 +135,14 @@ class EvidenceOfFailuresTest {
         PlantedBug bug = plant("anEntryAboveThePayloadLimitIsSent", "RaftLog", " && !batch.isEmpty\\(\\)", "");
 
         assertThat(String.join(" ", evidence(bug)))
-                .containsPattern("proposes a command of \\d+ bytes.* the same request 500 times .*AppendEntries with no entries");
+                .containsPattern(
+                        "proposes a command of \\d+ bytes.* the same request 500 times .*AppendEntries with no entries");
     }
 
     @Test
     void aCommandThatIsTooLargeIsListedWithItsResult() {
         PlantedBug bug = plant(
-                "aLeaderHandlesAcknowledgementsInAnyOrder",
-                "RaftNode",
-                "command.size\\(\\) > ",
-                "command.size() >= ");
+                "aLeaderHandlesAcknowledgementsInAnyOrder", "RaftNode", "command.size\\(\\) > ", "command.size() >= ");
 
         assertThat(bug.story()).contains("a command of 2000 bytes. The call of propose returns TooLarge.");
     }
@@ -164,14 +166,19 @@ class EvidenceOfFailuresTest {
                 "theOwnerIsCheckedWhenACommandIsExecuted",
                 "ShardApplication",
                 "return group.serves\\(bucket\\)\n",
-"return true");
+                "return true");
 
-        List<JsonNode> puts = bug.timeline.path("events").valueStream()
-                .filter(event -> event.has("code") && event.path("marks").toString().matches(".*applies entry [^;]*: put .*stores .*"))
+        List<JsonNode> puts = bug.timeline
+                .path("events")
+                .valueStream()
+                .filter(event -> event.has("code")
+                        && event.path("marks").toString().matches(".*applies entry [^;]*: put .*stores .*"))
                 .toList();
         assertThat(puts).isNotEmpty();
         assertThat(puts.stream().flatMap(event -> event.at("/code/calls").valueStream()))
-                .map(call -> bug.timeline.at("/listing/methods/" + call.path("method") + "/name").asString())
+                .map(call -> bug.timeline
+                        .at("/listing/methods/" + call.path("method") + "/name")
+                        .asString())
                 .contains("BucketKeys.of")
                 .doesNotContain("BucketReader.get");
     }
@@ -183,7 +190,8 @@ class EvidenceOfFailuresTest {
         simulation.recordTo(recorder, new ProtocolText());
         Address server = new Address("n1");
         Implementations code = new Implementations(RunFixture.reference(List.of(Layer.RAFT, Layer.KV)));
-        simulation.addNode(server, KvHarness.serverFactory(code, List.of(server), ServiceOptions.DEFAULT, KvLimits.DEFAULT));
+        simulation.addNode(
+                server, KvHarness.serverFactory(code, List.of(server), ServiceOptions.DEFAULT, KvLimits.DEFAULT));
         ScriptedPeer client = simulation.addScriptedPeer(new Address("c1"));
         simulation.runUntil(1_000_000);
 
@@ -198,7 +206,8 @@ class EvidenceOfFailuresTest {
         }
 
         assertThat(TimelinePage.embeddable(recorder.finish(Optional.empty())))
-                .containsSubsequence("stores k = ", "leaves k unchanged", "executes the write, and stores the same value of k again")
+                .containsSubsequence(
+                        "stores k = ", "leaves k unchanged", "executes the write, and stores the same value of k again")
                 .containsOnlyOnce("leaves k unchanged");
     }
 }

@@ -198,7 +198,8 @@ final class PageClaims {
         claim("page.more-changes", (said, seen) -> seen.event().has("facts"));
         claim(
                 "page.rewrites",
-                (said, seen) -> seen.event().has("writes") && !seen.event().path("facts").has("value:" + said.group("key")));
+                (said, seen) -> seen.event().has("writes")
+                        && !seen.event().path("facts").has("value:" + said.group("key")));
         claim("page.unchanged", (said, seen) -> !seen.event().path("facts").has("value:" + said.group("key")));
         claim(
                 "page.not-served",

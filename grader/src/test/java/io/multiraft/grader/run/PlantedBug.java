@@ -117,7 +117,8 @@ final class PlantedBug {
 
     /** What the report names, but the page does not mark. */
     List<String> gaps() {
-        return WrittenPage.parse(FileAccess.read(home.resolve(failure.picture()))).gaps(failure);
+        return WrittenPage.parse(FileAccess.read(home.resolve(failure.picture())))
+                .gaps(failure);
     }
 
     /** The address of the page. */

@@ -131,7 +131,10 @@ final class Narrator {
         String content = isChunk && message.isReply() ? label.title() : label.words();
         return new Description(
                 isChunk ? MarkKind.CHUNK : MarkKind.MESSAGE,
-                Text.format(message.isReply() && !isChunk ? "explore.receives-reply" : "explore.receives", content, senderOf(message)));
+                Text.format(
+                        message.isReply() && !isChunk ? "explore.receives-reply" : "explore.receives",
+                        content,
+                        senderOf(message)));
     }
 
     private boolean isOfRecovery(Message message) {

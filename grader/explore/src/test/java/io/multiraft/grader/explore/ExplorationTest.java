@@ -132,10 +132,18 @@ class ExplorationTest {
 
     @Test
     void eachListedRefusalHasItsRequestAndRepetitionsAreSaidToBeLeftOut() {
-        List<String> words = play("system sharded;join admin 1 2;run 1s;move admin 1 1;settle;partition g2-1;get c1 k;run 3s").steps().getLast().words();
+        List<String> words =
+                play("system sharded;join admin 1 2;run 1s;move admin 1 1;settle;partition g2-1;get c1 k;run 3s")
+                        .steps()
+                        .getLast()
+                        .words();
 
-        assertThat(words).filteredOn(line -> line.contains("refuses get k")).hasSizeGreaterThan(1)
-                .hasSameSizeAs(words.stream().filter(line -> line.contains("g1-1: receives get k")).toList());
+        assertThat(words)
+                .filteredOn(line -> line.contains("refuses get k"))
+                .hasSizeGreaterThan(1)
+                .hasSameSizeAs(words.stream()
+                        .filter(line -> line.contains("g1-1: receives get k"))
+                        .toList());
         assertThat(words.getLast()).contains("repetitions", "left out");
     }
 

@@ -138,13 +138,18 @@ public final class KvHistoryChecker {
             Long previous = lastNumbers.put(client, number);
             if (!found.add(token)) {
                 throw exactlyOnceViolation(
-                        Text.of("history.appended-twice", token, key, clientOf(token)), describe(value))
-.about(writesOf(key, token));
+                                Text.of("history.appended-twice", token, key, clientOf(token)), describe(value))
+                        .about(writesOf(key, token));
             } else if (previous != null && previous > number) {
                 throw exactlyOnceViolation(
-                        Text.of("history.appends-reordered", clientOf(token), token, key, client + "." + previous),
-                        describe(value, token + ";", client + "." + previous + ";"))
-.about(writesOf(key, token, client + "." + previous));
+                                Text.of(
+                                        "history.appends-reordered",
+                                        clientOf(token),
+                                        token,
+                                        key,
+                                        client + "." + previous),
+                                describe(value, token + ";", client + "." + previous + ";"))
+                        .about(writesOf(key, token, client + "." + previous));
             }
         }
     }

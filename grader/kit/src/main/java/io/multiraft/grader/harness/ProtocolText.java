@@ -71,7 +71,7 @@ public final class ProtocolText implements Describer {
                 .map(message -> message instanceof KvReply reply
                                 && transactionIn(envelope).isPresent()
                         ? TxnRequestText.of(reply, language)
-                        : text(envelope.from().text(), message) )
+                        : text(envelope.from().text(), message))
                 .orElseGet(() -> Text.of(
                                 "result.invalid-bytes",
                                 envelope.payload().size(),

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
-import com.google.common.collect.Sets;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 

@@ -18,7 +18,9 @@ class StoryTest {
     }
 
     private static List<String> wordsOf(List<Text> story) {
-        return story.stream().map(line -> (Story.isEvidence(line) ? "*" : "") + line).toList();
+        return story.stream()
+                .map(line -> (Story.isEvidence(line) ? "*" : "") + line)
+                .toList();
     }
 
     @Test
@@ -34,7 +36,9 @@ class StoryTest {
 
     @Test
     void withoutARecordingTheEvidenceIsTheLastEventOfEachSubject() {
-        List<Text> listed = Stream.of("n1", "n2", "n1", "n3").map(server -> Text.of("sim.is-down", server)).toList();
+        List<Text> listed = Stream.of("n1", "n2", "n1", "n3")
+                .map(server -> Text.of("sim.is-down", server))
+                .toList();
 
         assertThat(Story.withEvidence(listed, Text.of("result.not-leader", "n1")))
                 .map(Story::isEvidence)
@@ -45,7 +49,12 @@ class StoryTest {
     void aShortListHasAllEvidenceAndTheLastEventBeforeAnyOther() {
         List<Text> events = sentences("a", "b", "c", "d", "e");
         List<Text> story = List.of(
-                Story.asEvidence(events.get(0)), Story.asEvidence(events.get(1)), events.get(2), events.get(3), events.get(4), REMARK);
+                Story.asEvidence(events.get(0)),
+                Story.asEvidence(events.get(1)),
+                events.get(2),
+                events.get(3),
+                events.get(4),
+                REMARK);
 
         assertThat(wordsOf(Story.shortened(story, 1))).containsExactly("*a", "*b", "e", "(remark)");
         assertThat(wordsOf(Story.shortened(story, 4))).containsExactly("*a", "*b", "d", "e", "(remark)");

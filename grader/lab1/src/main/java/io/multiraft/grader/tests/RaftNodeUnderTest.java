@@ -100,7 +100,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     private final Multiset<Long> proposalTerms = HashMultiset.create();
 
     /** Boots the node in {@code simulation}, whose network must deliver messages in order. */
-    RaftNodeUnderTest(Simulation simulation, ScriptStory story, RaftFactory factory, int groupSize, boolean persistenceRequired) {
+    RaftNodeUnderTest(
+            Simulation simulation, ScriptStory story, RaftFactory factory, int groupSize, boolean persistenceRequired) {
         super(simulation);
         this.story = story;
         ReplicaGroup group = ReplicaGroup.createObserved(simulation, groupSize, persistenceRequired);
@@ -480,7 +481,12 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         List<RaftHarness.ProposedEntry> accepted = new ArrayList<>();
         ByteString bytes = ByteString.copyFromUtf8(command);
         story.onProposal(bytes.size());
-        simulation.submit(NODE, RaftHarness.PROPOSE, bytes, result -> RaftHarness.decodeProposedEntry(result).ifPresentOrElse(accepted::add, () -> story.onRefusal(NODE)));
+        simulation.submit(
+                NODE,
+                RaftHarness.PROPOSE,
+                bytes,
+                result -> RaftHarness.decodeProposedEntry(result)
+                        .ifPresentOrElse(accepted::add, () -> story.onRefusal(NODE)));
         simulation.runUntil(simulation.nowMicros() + 20_000, () -> !accepted.isEmpty());
         accepted.forEach(entry -> proposalTerms.add(entry.term()));
         return accepted.stream().findFirst();

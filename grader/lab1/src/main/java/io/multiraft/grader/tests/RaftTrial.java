@@ -20,7 +20,6 @@ import io.multiraft.grader.sim.Simulation;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

@@ -168,7 +168,13 @@ final class ScriptStory implements Observer {
             hasFlood = true;
             proposal.ifPresent(this::markAsEvidence);
             long millis = Math.ceilDiv(request.sentMicros() - series.first.sentMicros() + 1, 1_000);
-            add(Story.asEvidence(Text.of("raft.story.floods", request.from(), request.to(), FLOOD_REQUESTS, millis, describeRequest(request))));
+            add(Story.asEvidence(Text.of(
+                    "raft.story.floods",
+                    request.from(),
+                    request.to(),
+                    FLOOD_REQUESTS,
+                    millis,
+                    describeRequest(request))));
         }
     }
 
@@ -192,7 +198,8 @@ final class ScriptStory implements Observer {
         }
         AppendEntriesRequest request = message.parse(AppendEntriesRequest.parser());
         Text content = request.getEntriesCount() == 0 ? Text.of("raft.story.no-entries") : describeEntries(request);
-        return Text.of("raft.story.append-entries", content, entry(request.getPrevLogIndex(), request.getPrevLogTerm()));
+        return Text.of(
+                "raft.story.append-entries", content, entry(request.getPrevLogIndex(), request.getPrevLogTerm()));
     }
 
     @Override

@@ -20,8 +20,8 @@ final class MarkedEvidence {
     /** Report and page may cut a longer sentence at different places. */
     private static final int COMPARED_LENGTH = 300;
 
-    private static final Pattern RETURNED = Pattern.compile(
-            "client (\\d+)(?:: .*?, called at [\\d.]+ s,|, which) returned at ([\\d.]+) s");
+    private static final Pattern RETURNED =
+            Pattern.compile("client (\\d+)(?:: .*?, called at [\\d.]+ s,|, which) returned at ([\\d.]+) s");
     private static final Pattern TOKEN = Pattern.compile("token (\\d+\\.\\d+)");
     private static final Pattern NUMBERED_COMMAND = Pattern.compile("command \\d+ of client -?\\d+\\b");
 
@@ -32,7 +32,8 @@ final class MarkedEvidence {
     MarkedEvidence(JsonNode timeline) {
         this.timeline = timeline;
         this.events = timeline.path("events").valueStream().toList();
-        this.marked = timeline.path("keyEvents").valueStream().map(JsonNode::asInt).toList();
+        this.marked =
+                timeline.path("keyEvents").valueStream().map(JsonNode::asInt).toList();
     }
 
     /**
@@ -88,21 +89,28 @@ final class MarkedEvidence {
                 .valueStream()
                 .filter(message -> marked.contains(message.path("event").asInt(-1)))
                 .anyMatch(message -> message.path("sent").asLong() >= earliest
-                        && events.get(message.path("event").asInt()).path("number").asLong() < number);
+                        && events.get(message.path("event").asInt())
+                                        .path("number")
+                                        .asLong()
+                                < number);
     }
 
     private Stream<JsonNode> markedOperations() {
         return timeline.path("operations")
                 .valueStream()
-                .filter(operation -> marked.contains(operation.path("to").asInt(operation.path("from").asInt())));
+                .filter(operation -> marked.contains(
+                        operation.path("to").asInt(operation.path("from").asInt())));
     }
 
     private boolean marksResult(MatchResult named) {
         long micros = new BigDecimal(named.group(2)).movePointRight(6).longValue();
         return markedOperations()
                 .filter(operation -> operation.has("to"))
-                .anyMatch(operation -> events.get(operation.path("to").asInt()).path("time").asLong() == micros
-                        && timeline.at("/lanes/" + operation.path("lane") + "/name").asString().equals("c" + named.group(1)));
+                .anyMatch(operation ->
+                        events.get(operation.path("to").asInt()).path("time").asLong() == micros
+                                && timeline.at("/lanes/" + operation.path("lane") + "/name")
+                                        .asString()
+                                        .equals("c" + named.group(1)));
     }
 
     private boolean marksWrite(String token) {
@@ -113,8 +121,10 @@ final class MarkedEvidence {
 
     /** Not every test has a sentence for each of its commands. */
     private boolean marksMention(String command) {
-        Predicate<String> mentions = Pattern.compile(Pattern.quote(command) + "\\b").asPredicate();
-        Predicate<JsonNode> isMentioned = event -> event.has("lane") && sentencesOf(event).anyMatch(mentions);
+        Predicate<String> mentions =
+                Pattern.compile(Pattern.quote(command) + "\\b").asPredicate();
+        Predicate<JsonNode> isMentioned =
+                event -> event.has("lane") && sentencesOf(event).anyMatch(mentions);
         return events.stream().noneMatch(isMentioned) || markedEvents().anyMatch(isMentioned);
     }
 
@@ -124,15 +134,18 @@ final class MarkedEvidence {
         }
         String words = line.toString();
         Predicate<JsonNode> isTold = event -> sentencesOf(event)
-                .anyMatch(sentence -> words.contains(sentence.substring(0, Math.min(sentence.length(), COMPARED_LENGTH))));
+                .anyMatch(sentence ->
+                        words.contains(sentence.substring(0, Math.min(sentence.length(), COMPARED_LENGTH))));
         List<JsonNode> told = events.stream().filter(isTold).toList();
         if (told.isEmpty()) {
             return Optional.of("the run has no such event: " + words)
                     .filter(_ -> Story.isEvidence(line) || !timeline.has("omission"));
         }
         // a step that no node has noticed has nothing to mark
-        boolean isMarked = told.stream().anyMatch(event -> !event.has("lane")) || markedEvents().anyMatch(isTold);
-        return Optional.of("the page does not mark the evidence: " + words).filter(_ -> Story.isEvidence(line) && !isMarked);
+        boolean isMarked = told.stream().anyMatch(event -> !event.has("lane"))
+                || markedEvents().anyMatch(isTold);
+        return Optional.of("the page does not mark the evidence: " + words)
+                .filter(_ -> Story.isEvidence(line) && !isMarked);
     }
 
     private static Stream<String> sentencesOf(JsonNode event) {

@@ -76,7 +76,9 @@ public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages
                         numbers,
                         listsEvents ? StoredText.or(failure.texts().story(), failure.story()) : List.of()));
         if (listsEvents) {
-            new ListedEvents(failure.story(), timeline).gaps(failure.facts().arguments()).ifPresent(gaps::addAll);
+            new ListedEvents(failure.story(), timeline)
+                    .gaps(failure.facts().arguments())
+                    .ifPresent(gaps::addAll);
         }
         return gaps;
     }

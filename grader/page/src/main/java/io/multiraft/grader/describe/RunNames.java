@@ -202,7 +202,8 @@ public final class RunNames {
     /** Whether a stored {@code value} begins and ends with something written to {@code key}, so that it is not encoded. */
     boolean consistsOfWrites(ByteString key, ByteString value) {
         return couldBeValue(key, value)
-                && beginnings.get(key).stream().anyMatch(beginning -> !beginning.isEmpty() && value.startsWith(beginning));
+                && beginnings.get(key).stream()
+                        .anyMatch(beginning -> !beginning.isEmpty() && value.startsWith(beginning));
     }
 
     /** Whether {@code value} ends with something that was written to {@code key}. */

@@ -99,13 +99,15 @@ final class StoreFacts {
     /** A record that has nothing but what clients have written is the value, whatever the get makes of it. */
     private Optional<Value> get(ByteString prefix, ByteString key) {
         View view = new View(new PrefixedStorage(copy, KEYSPACE, prefix), new ArrayList<>());
-        Optional<ByteString> returned = ServerFacts.callCodeUnderTest(() -> server.get().apply(view, key))
+        Optional<ByteString> returned = ServerFacts.callCodeUnderTest(
+                        () -> server.get().apply(view, key))
                 .flatMap(reply -> CommandText.parse(KvReply.parser(), reply))
                 .filter(reply -> reply.getErrorValue() == 0)
                 .map(KvReply::getValue);
         Optional<StoredRecord> source = Optional.of(view.found)
                 .filter(found -> found.size() == 1)
-                .map(found -> new StoredRecord(prefix.concat(found.getFirst().key()), found.getFirst().value()));
+                .map(found -> new StoredRecord(
+                        prefix.concat(found.getFirst().key()), found.getFirst().value()));
         return source.map(StoredRecord::value)
                 .filter(stored -> names.consistsOfWrites(key, stored))
                 .or(() -> returned)

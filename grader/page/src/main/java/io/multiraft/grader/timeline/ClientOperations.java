@@ -2,7 +2,6 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.base.Equivalence;
-import com.google.common.collect.Streams;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.multiraft.grader.check.ClientCommand;
@@ -233,7 +232,8 @@ final class ClientOperations {
         }
         Set<String> named = stringsIn(arguments);
         Stream<Operation> quoted = operations.reversed().stream()
-                .filter(each -> stringsIn(notationOf(each)).filter(named::contains).count() > 1)
+                .filter(each ->
+                        stringsIn(notationOf(each)).filter(named::contains).count() > 1)
                 .limit(MAX_RELATED);
         Stream<Operation> followed = operations.stream()
                 .filter(each -> each.problem() != null)

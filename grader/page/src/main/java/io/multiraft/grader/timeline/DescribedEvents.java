@@ -66,7 +66,8 @@ final class DescribedEvents {
         // the test starts a node outside of any event of the simulation
         boolean isStarting =
                 events.last().filter(last -> last.kind == EventKind.START).isPresent();
-        boolean isInHandler = simulation.isInEvent() && events.current() >= 0 && events.get(events.current()).lane != null;
+        boolean isInHandler =
+                simulation.isInEvent() && events.current() >= 0 && events.get(events.current()).lane != null;
         if (!isOmitted && (isStarting || isInHandler)) {
             sentence.event = events.current();
         }
@@ -120,7 +121,8 @@ final class DescribedEvents {
     List<Integer> findEvidence(Text facts, Optional<Mistake> mistake, List<Integer> causes) {
         List<Sentence> ofFinding = lastAboutEachSubject(facts, Integer.MAX_VALUE);
         int wrongEvent = causes.isEmpty() ? Integer.MAX_VALUE : causes.getFirst();
-        evidence.addAll(mistake.map(first -> lastAboutEachSubject(first.facts(), wrongEvent)).orElse(ofFinding));
+        evidence.addAll(mistake.map(first -> lastAboutEachSubject(first.facts(), wrongEvent))
+                .orElse(ofFinding));
         causes.forEach(cause -> lastInDiagram(_ -> true, cause).ifPresent(evidence::add));
         sentences.stream().filter(sentence -> Story.isEvidence(sentence.text)).forEach(evidence::add);
         return Stream.concat(evidence.stream(), ofFinding.stream())
@@ -129,9 +131,10 @@ final class DescribedEvents {
     }
 
     private List<Sentence> lastAboutEachSubject(Text facts, int lastEvent) {
-        return new Finding(null, facts).subjects().stream()
-                .flatMap(isAboutIt -> lastInDiagram(isAboutIt, lastEvent).stream())
-                .toList();
+        return new Finding(null, facts)
+                .subjects().stream()
+                        .flatMap(isAboutIt -> lastInDiagram(isAboutIt, lastEvent).stream())
+                        .toList();
     }
 
     /** A message is described when it is sent, so its event may come after that of a later sentence. */

@@ -77,7 +77,9 @@ public final class HistoryTimeline {
                 List.of(),
                 operations,
                 List.of(),
-                List.of(), List.copyOf(keyEvents), 0,
+                List.of(),
+                List.copyOf(keyEvents),
+                0,
                 hasLineNumbers);
     }
 

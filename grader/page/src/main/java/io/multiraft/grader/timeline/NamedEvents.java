@@ -35,12 +35,13 @@ record NamedEvents(
         return Streams.concat(
                         Stream.ofNullable(events.getLast().cause),
                         wrongResults,
-                        
                         numberedIn(finding).stream(),
                         finding.facts().parts().flatMap(part -> applicationOfEntryIn(part).stream()),
-                        operations.writesNamedIn(finding.facts().arguments())
+                        operations
+                                .writesNamedIn(finding.facts().arguments())
                                 .flatMap(this::executionsOf)
-                                .flatMap(execution -> Stream.concat(Stream.of(execution), changeOfLeaderAround(execution).stream())))
+                                .flatMap(execution ->
+                                        Stream.concat(Stream.of(execution), changeOfLeaderAround(execution).stream())))
                 .toList();
     }
 

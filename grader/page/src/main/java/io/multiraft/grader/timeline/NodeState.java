@@ -162,14 +162,21 @@ public final class NodeState {
     /** Of an event that is left out: the mark of a new leader, if it has sent its first AppendEntries of a term. */
     Optional<Timeline.Mark> newLeadershipIn(List<NodeEffect> effects) {
         return effects.stream()
-                .flatMap(effect -> effect instanceof NodeEffect.Call call && call.method().endsWith("/AppendEntries")
-                        ? CommandText.parse(AppendEntriesRequest.parser(), call.payload()).stream()
-                        : Stream.empty())
+                .flatMap(effect ->
+                        effect instanceof NodeEffect.Call call && call.method().endsWith("/AppendEntries")
+                                ? CommandText.parse(AppendEntriesRequest.parser(), call.payload()).stream()
+                                : Stream.empty())
                 .findFirst()
                 .filter(request -> request.getTerm() != leaderTerm)
                 .map(request -> {
                     leaderTerm = request.getTerm();
-                    return new Timeline.Mark(MarkKind.LEADER, Text.format("page.becomes-leader", leaderTerm), leaderTerm, 0, 0, List.of());
+                    return new Timeline.Mark(
+                            MarkKind.LEADER,
+                            Text.format("page.becomes-leader", leaderTerm),
+                            leaderTerm,
+                            0,
+                            0,
+                            List.of());
                 });
     }
 

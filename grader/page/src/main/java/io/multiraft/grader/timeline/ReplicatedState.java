@@ -134,7 +134,9 @@ final class ReplicatedState {
     boolean hasRewritten(ByteString key, List<NodeEffect> effects) {
         return facts.hasChanged(key).equals(Optional.of(false))
                 && effects.stream()
-                        .flatMap(effect -> effect instanceof NodeEffect.Write write ? write.batch().operations().stream() : Stream.empty())
+                        .flatMap(effect -> effect instanceof NodeEffect.Write write
+                                ? write.batch().operations().stream()
+                                : Stream.empty())
                         .anyMatch(operation -> operation instanceof WriteBatch.Put put && facts.isWrittenBy(key, put));
     }
 

@@ -209,7 +209,8 @@ final class SimulationRecorder implements RunRecorder {
                 .toList();
         // a start or a snapshot replaces the state, so a comparison says nothing about single writes
         boolean isReplaced = event.kind == EventKind.START || event.hasMark(MarkKind.SNAPSHOT);
-        subjects.addApplied(event, contents, key -> isReplaced ? Optional.empty() : state.unchangedValueOf(key, effects));
+        subjects.addApplied(
+                event, contents, key -> isReplaced ? Optional.empty() : state.unchangedValueOf(key, effects));
         for (com.google.protobuf.Message content : contents) {
             if (content instanceof GroupCommand command && command.hasConfig()) {
                 bucketChanges.observe(eventIndex, command.getConfig());
@@ -352,7 +353,9 @@ final class SimulationRecorder implements RunRecorder {
         }
         Optional.ofNullable(nodeStates.get(lane))
                 .flatMap(state -> state.newLeadershipIn(effects))
-                .ifPresent(mark -> events.add(lane, EventKind.EARLIER, Text.format("page.not-recorded")).marks.add(mark));
+                .ifPresent(mark -> events.add(lane, EventKind.EARLIER, Text.format("page.not-recorded"))
+                        .marks
+                        .add(mark));
         Optional.ofNullable(nodeStates.get(lane))
                 .flatMap(NodeState::shardStatus)
                 .ifPresent(known -> recordOmittedEntries(lane, bucketChanges.appliedIndexOf(known.getGid()), effects));
@@ -629,8 +632,7 @@ final class SimulationRecorder implements RunRecorder {
     private List<Integer> eventsExplainingFailure(List<Lane> lanes, Throwable thrown, Optional<Integer> noticed) {
         Optional<ExplainedHistory> history =
                 thrown instanceof Violation violation ? violation.history() : Optional.empty();
-        history.ifPresent(explained -> operations.explain(
-                explained.operations(), this::laneOfClient, events.all()));
+        history.ifPresent(explained -> operations.explain(explained.operations(), this::laneOfClient, events.all()));
         List<Integer> impossible = Timeline.Operation.markImpossibleResults(operations.operations(), events.all());
         List<ClientCommand> commands = thrown instanceof Violation violation ? violation.commands() : List.of();
         operations.name(commands, this::laneOfClient, events.all());

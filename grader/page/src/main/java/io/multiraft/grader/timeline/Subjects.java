@@ -11,7 +11,6 @@ import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.describe.TxnFacts;
 import io.multiraft.grader.harness.TxnRequestText;
-import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;

@@ -16,7 +16,6 @@ import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

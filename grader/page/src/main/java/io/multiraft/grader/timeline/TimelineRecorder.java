@@ -216,7 +216,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
 
     @Override
     public void record(TraceRecord line) {
-        if (isInspecting || (calls.isInspecting() && line.kind().equals("prints")) || (isOmitting
+        if (isInspecting
+                || (calls.isInspecting() && line.kind().equals("prints"))
+                || (isOmitting
                         && !isDirect
                         && (line.kind().equals("step") || line.kind().equals("prints")))) {
             return;
@@ -249,8 +251,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         if (isOmitting) {
             long first = simulation.eventCount();
             long last = omitted.nextRecorded(first) - 1;
-            
-            Text remark = Text.of(lastSimulation.hasOmission() ? "page.also-omitted" : "page.middle-omitted", first, last);
+
+            Text remark =
+                    Text.of(lastSimulation.hasOmission() ? "page.also-omitted" : "page.middle-omitted", first, last);
             trace.record(new TraceRecord(
                     simulation.nowMicros(), simulation.eventCount(), "-", "omitted", remark.toString()));
             lastSimulation.beginOmission(remark);
@@ -380,7 +383,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
 
     /** The numbers of the events of that evidence, and of the first wrong action. Some may have been omitted. */
     public List<Long> evidence() {
-        return Stream.concat(mistake.map(Mistake::event).stream(), isDirect ? Stream.empty() : described.numbersOfEvidence()).toList();
+        return Stream.concat(
+                        mistake.map(Mistake::event).stream(), isDirect ? Stream.empty() : described.numbersOfEvidence())
+                .toList();
     }
 
     /** The first wrong action of the finished run. */

@@ -105,7 +105,10 @@ class ServerFactsTest {
             store("data", "bucket-0/e" + key, Keys.ofText("!v"));
         }
 
-        assertThat(update()).containsExactly("stores 6 bytes = \"v\" (as its get reads it)", "stores 6 bytes (2) = \"v\" (as its get reads it)");
+        assertThat(update())
+                .containsExactly(
+                        "stores 6 bytes = \"v\" (as its get reads it)",
+                        "stores 6 bytes (2) = \"v\" (as its get reads it)");
     }
 
     @Test

@@ -220,7 +220,18 @@ class PageNavigationTest extends FailurePageTestBase {
 
     @Test
     void theSelectedRowStaysInSightWhenTheHeadingGrows() throws Exception {
-        Heading heading = new Heading(true, "PROTOCOL", "", "facts", null, null, "1B", "a test", Collections.nCopies(30, "an event"), false, null);
+        Heading heading = new Heading(
+                true,
+                "PROTOCOL",
+                "",
+                "facts",
+                null,
+                null,
+                "1B",
+                "a test",
+                Collections.nCopies(30, "an event"),
+                false,
+                null);
         open(heading, timeline(99));
         browser.press("3");
 
@@ -246,7 +257,8 @@ class PageNavigationTest extends FailurePageTestBase {
         String value = "";
         for (int order = 1; order <= 12; order++) {
             value += "3." + order + ";";
-            operations.add(new Timeline.Operation(0, "append", null, order * 5, order * 5 + 1, order, '"' + value + '"', null, "k", true));
+            operations.add(new Timeline.Operation(
+                    0, "append", null, order * 5, order * 5 + 1, order, '"' + value + '"', null, "k", true));
         }
         operations.add(new Timeline.Operation(0, "get", null, 95, 99, 0, null, "wrong", "k", false));
         open(
@@ -254,7 +266,10 @@ class PageNavigationTest extends FailurePageTestBase {
                 new Timeline(lanes, events, messages, bands, operations, buckets, owners, List.of(21, 99), 0, false));
 
         assertThat(browser.texts(".afterwards")).contains("\"….9;3.10;\"");
-        assertThat(browser.evaluate("(({scrollWidth, clientWidth}) => scrollWidth <= clientWidth)(document.querySelector('.commands'))").asBoolean()).isTrue();
+        assertThat(browser.evaluate(
+                                "(({scrollWidth, clientWidth}) => scrollWidth <= clientWidth)(document.querySelector('.commands'))")
+                        .asBoolean())
+                .isTrue();
         assertThat(browser.texts(".commands .earlier")).containsExactly("⋯ 3 earlier commands", "⋯ 5 earlier commands");
         browser.click(".commands .earlier");
         browser.click(".commands tr:nth-of-type(2) button");

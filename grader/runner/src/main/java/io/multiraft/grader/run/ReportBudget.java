@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.timeline.OmittedEvents;
@@ -31,7 +30,8 @@ record ReportBudget(long recordedEvents, Shrinker.Limits shrinking) {
     static Optional<OmittedEvents> omittedAfter(RunOutcome recorded, OmittedEvents omitted) {
         return recorded.lastRun()
                 .filter(run -> run.evidence().stream().anyMatch(span -> omitted.contains(span.first())))
-                .map(run -> OmittedEvents.leaving(MIN_RECORDED_EVENTS, run.events()).except(run.evidence()));
+                .map(run ->
+                        OmittedEvents.leaving(MIN_RECORDED_EVENTS, run.events()).except(run.evidence()));
     }
 
     OmittedEvents omittedIn(RunOutcome.FailedInRun failed) {
@@ -39,6 +39,8 @@ record ReportBudget(long recordedEvents, Shrinker.Limits shrinking) {
         boolean repeats = FailureEvidence.PROGRESS_AND_BUDGETS.contains(failed.property())
                 || failed.consequences().contains(Property.LIVENESS);
         return OmittedEvents.leaving(
-                repeats ? recordedEvents : 2 * recordedEvents, failed.run().events()).except(failed.run().evidence());
+                        repeats ? recordedEvents : 2 * recordedEvents,
+                        failed.run().events())
+                .except(failed.run().evidence());
     }
 }

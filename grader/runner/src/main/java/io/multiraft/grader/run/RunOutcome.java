@@ -107,7 +107,14 @@ public sealed interface RunOutcome {
             List<OmittedEvents.Span> evidence) {
 
         /** A run whose finding names no event. */
-        LastRun(RunInput input, long micros, long events, boolean endedByEvent, List<Text> transcript, ShrinkPath shrinkPath, Mistake mistake) {
+        LastRun(
+                RunInput input,
+                long micros,
+                long events,
+                boolean endedByEvent,
+                List<Text> transcript,
+                ShrinkPath shrinkPath,
+                Mistake mistake) {
             this(input, micros, events, endedByEvent, transcript, shrinkPath, mistake, List.of());
         }
 

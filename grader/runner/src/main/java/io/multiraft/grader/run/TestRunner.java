@@ -201,7 +201,9 @@ final class TestRunner {
         TestResultListener result = OutputCapture.capture(session.metrics()::printed, () -> launch(request, session));
         onTimeline.accept(recorder.finish(result.thrown));
         RunOutcome outcome = outcome(request, session, result);
-        return outcome instanceof RunOutcome.FailedInRun failed ? diagnosed(failed, recorder, session.metrics()) : outcome;
+        return outcome instanceof RunOutcome.FailedInRun failed
+                ? diagnosed(failed, recorder, session.metrics())
+                : outcome;
     }
 
     /** Adds what only a recording shows: the first wrong action, and the evidence that the test has left out. */
@@ -209,7 +211,9 @@ final class TestRunner {
         List<Text> story = recorder.storyOf(metrics.sentences())
                 .map(TestRunner::limited)
                 .orElse(failed.run().transcript());
-        List<Span> evidence = Stream.concat(failed.run().evidence().stream(), recorder.evidence().stream().map(Span::of))
+        List<Span> evidence = Stream.concat(
+                        failed.run().evidence().stream(),
+                        recorder.evidence().stream().map(Span::of))
                 .distinct()
                 .toList();
         return failed.with(failed.run().with(story, evidence)).with(recorder.mistake());
@@ -409,7 +413,8 @@ final class TestRunner {
     private static List<Span> evidenceOf(Violation violation, EventTimes times) {
         Stream<Span> commands = violation.commands().stream()
                 .map(command -> new Span(times.before(command.callMicros()), times.after(command.endMicros())));
-        return Stream.concat(violation.finding().events().stream().map(Span::of), commands).toList();
+        return Stream.concat(violation.finding().events().stream().map(Span::of), commands)
+                .toList();
     }
 
     private static List<Text> limited(List<Text> transcript) {
@@ -425,7 +430,9 @@ final class TestRunner {
             return transcript;
         }
         int start = MAX_TRANSCRIPT_EVENTS / 2;
-        List<Text> evidence = transcript.subList(start, start + excess).stream().filter(Story::isEvidence).toList();
+        List<Text> evidence = transcript.subList(start, start + excess).stream()
+                .filter(Story::isEvidence)
+                .toList();
         List<Text> lines = new ArrayList<>(transcript.subList(0, start));
         lines.add(Text.of("run.events-omitted", excess - evidence.size()));
         lines.addAll(evidence);

@@ -31,7 +31,8 @@ final class MissedWrite {
     /** The {@code operations} are all those on the key of {@code offending}. */
     static Optional<Proof<Input, Output>> of(
             Operation<Input, Output> offending, List<Operation<Input, Output>> operations) {
-        boolean hasRead = offending.input().kind() == Kind.GET && offending.output().isPresent() && !isRefused(offending);
+        boolean hasRead =
+                offending.input().kind() == Kind.GET && offending.output().isPresent() && !isRefused(offending);
         return hasRead ? new MissedWrite(offending, operations).find() : Optional.empty();
     }
 
@@ -49,9 +50,8 @@ final class MissedWrite {
                 .filter(each -> isMissing(each) && each.output().isPresent())
                 .findFirst()
                 .map(write -> proof("history.lacks-write", write, List.of(write)))
-                .or(() -> earlier.stream()
-                        .flatMap(read -> seenBy(read).stream())
-                        .findFirst());
+                .or(() ->
+                        earlier.stream().flatMap(read -> seenBy(read).stream()).findFirst());
     }
 
     /** A write that has not returned yet has taken effect, too, once a get has returned its value. */
@@ -75,7 +75,8 @@ final class MissedWrite {
         Input input = operation.input();
         boolean fits = input.kind() == Kind.DELETE
                 || (input.kind() == Kind.PUT
-                        && result.filter(value -> value.startsWith(input.value())).isPresent());
+                        && result.filter(value -> value.startsWith(input.value()))
+                                .isPresent());
         return fits && !isRefused(operation);
     }
 

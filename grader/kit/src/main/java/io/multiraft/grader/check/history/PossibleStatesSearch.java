@@ -4,7 +4,6 @@ package io.multiraft.grader.check.history;
 import io.multiraft.grader.text.Text;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;

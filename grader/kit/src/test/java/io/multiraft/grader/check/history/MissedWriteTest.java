@@ -28,7 +28,8 @@ class MissedWriteTest {
     }
 
     private void read(String value) {
-        history.recordReturn(history.recordCall(9, Input.get("k"), now++), Optional.of(new KvModel.Found(value)), now++);
+        history.recordReturn(
+                history.recordCall(9, Input.get("k"), now++), Optional.of(new KvModel.Found(value)), now++);
     }
 
     private String explanation() {

@@ -24,7 +24,8 @@ public abstract class StoreWrapper extends ForwardingApplication<KvCommand> {
      */
     protected final KvReply get(ByteString key, StateReader state) {
         KvCommand get = KvCommands.command(Operation.GET, key, ByteString.EMPTY);
-        ByteString reply = CallRecorder.inspect(() -> super.execute(get, new ReadOnlyState(state)).reply());
+        ByteString reply = CallRecorder.inspect(
+                () -> super.execute(get, new ReadOnlyState(state)).reply());
         try {
             return KvReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
