@@ -167,7 +167,8 @@ function controlsOf(node, scene, isCompact) {
  */
 function serverWithSameData(node, members) {
   if (!isInShardedSystem(node)) return undefined;
-  const dataOf = (/** @type {SimNode} */ { state }) => JSON.stringify([state.configuration, state.facts, state.buckets]);
+  const dataOf = (/** @type {SimNode} */ { state }) =>
+    JSON.stringify([state.configuration, state.facts, state.buckets]);
   const leaders = members.filter(({ up, state }) => up && state.role === 'leader');
   const first = [...leaders, ...members].find((member) => dataOf(member) === dataOf(node));
   return first === node ? undefined : first;
@@ -224,7 +225,9 @@ function contentOf(node, position, other, { view }, sameData) {
   }
   if (view.system === 'raft') return raftView(node, position, other, Boolean(view.task?.correct));
   if (sameData) {
-    return [html('p', { class: 'faint' }, say(node.state.facts ? 'same-data' : 'same-status', { name: sameData.name }))];
+    return [
+      html('p', { class: 'faint' }, say(node.state.facts ? 'same-data' : 'same-status', { name: sameData.name })),
+    ];
   }
   return serviceView({ ...node.state, facts: shownFacts(node, position.harmed, other) }, other);
 }

@@ -289,7 +289,8 @@ function outcome(view) {
     ]);
     let heading = problem.heading;
     const number = lastAction(position);
-    if (number > position.steps.length) heading = say('misfit', { number, action: view.actions[number - 1].description });
+    if (number > position.steps.length)
+      heading = say('misfit', { number, action: view.actions[number - 1].description });
     else if (position.steps.length) heading = say('undo-advice');
     else if (view.fork) heading = say('fails-here');
     return html('div', { class: 'problem' }, html('b', {}, heading), html('dl', {}, paragraphs));
