@@ -37,7 +37,7 @@ class CatalogueTest {
     private static final Pattern NOT_FOR_STUDENTS = Pattern.compile(".*/grader/("
             + "(skeleton|live|bench|mutants(/generated)?|publish|classroom/(roster|similarity|download))/\\w+"
             + "|classroom/(cli/|table/)?(?!SubmissionResult|LabGrade)\\w+"
-            + "|classroom/export/PlatformResults|submission/(DownloadArchive|Submission)"
+            + "|classroom/export/Classroom50Result|submission/(DownloadArchive|Submission)"
             + "|cli/(Course\\w*|Live\\w*|MutantsCommand|RebasePatchesCommand|Main)"
             + "|options/Part|launcher/GraderBuild)\\.java");
 

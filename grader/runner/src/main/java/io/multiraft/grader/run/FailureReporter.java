@@ -153,7 +153,9 @@ final class FailureReporter {
                 : Optional.empty();
         // without a completed run, the process has ended and the trace is incomplete
         boolean traced = recorded.filter(outcome -> outcome.totals().runs() > 0).isPresent();
-        RunOutcome.FailedInRun explained = RecordedRuns.withMistakeOf(recorded.orElse(shrunk), shrunk);
+        String layer = faultyLayerFinder.find(planned, shrunk, Optional.of(shortestInput(test, shrunk.run())));
+        RunOutcome.FailedInRun explained =
+                InnocentRaft.excuse(RecordedRuns.withMistakeOf(recorded.orElse(shrunk), shrunk), planned, layer);
         traceBytes.addAndGet(trace.toFile().length());
         boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();
         Text original = Text.of("run.original-schedule", relativePath(originalFile));
@@ -181,11 +183,7 @@ final class FailureReporter {
                 traced && trace.toFile().length() > 0 ? relativePath(trace) : null, // empty without a simulation
                 hasPage ? relativePath(page) : null,
                 replay);
-        return describe(
-                test,
-                explained,
-                faultyLayerFinder.find(planned, shrunk, Optional.of(shortestInput(test, shrunk.run()))),
-                run);
+        return describe(test, explained, layer, run);
     }
 
     /** The heading of the page that shows a run. It names the same rules as the report, and so none in a hunt. */
@@ -246,7 +244,9 @@ final class FailureReporter {
                         null,
                         replay))
                 .orElse(Failure.Run.NONE);
-        return describe(planned.test(), failed, layer, run);
+        RunOutcome blamed =
+                failed instanceof RunOutcome.FailedInRun inRun ? InnocentRaft.excuse(inRun, planned, layer) : failed;
+        return describe(planned.test(), blamed, layer, run);
     }
 
     private static Failure describe(TestCase test, RunOutcome failed, String layer, Failure.Run run) {
