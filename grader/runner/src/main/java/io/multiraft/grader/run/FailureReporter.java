@@ -329,11 +329,12 @@ final class FailureReporter {
     }
 
     /**
-     * Spares a model-based test of lab 4 from shrinking its input again. In the other labs, this is quick, and the direct
-     * calls of a test must keep the numbers that they have in a replay.
+     * Spares a model-based test of lab 4, or one with a long run, from shrinking its input again. For the others, this is
+     * quick, and the direct calls of a test must keep the numbers that they have in a replay.
      */
     private static RunInput shortestInput(TestCase test, RunOutcome.LastRun run) {
-        return run.shrinkPath() != null && run.micros() > 0 && test.lab().equals("lab4")
+        boolean isSlow = test.lab().equals("lab4") || run.events() > ReportBudget.PRIMARY.recordedEvents();
+        return run.shrinkPath() != null && run.micros() > 0 && isSlow
                 ? new RunInput.Shrunk(run.input().seed(), run.shrinkPath())
                 : run.input();
     }
