@@ -53,13 +53,13 @@ class FirstMistakeTest {
     void aChunkThatErasesAKeyComesBeforeTheReadThatMissesIt() {
         PlantedBug bug = new PlantedBug(home, CHUNKS, "Chunks", "getCursor\\(\\).isEmpty", "getNextCursor().isEmpty");
 
-        assertThat(reportOf(bug)).containsPattern("mistake g2-\\d removes key \\S+ from bucket 1.* later .*no value");
+        assertThat(reportOf(bug)).containsPattern("what g2-\\d removes key \\S+ from bucket 1.* later .*no value");
         assertOpensAt(bug, "Chunks.write", "bucket.clear()");
 
         GradeReport.Failure full = bug.failure;
         assertThat(bug.analyseBriefly().failure.mistake()).isEqualTo(full.mistake());
         assertThat(bug.report())
-                .containsPattern("mistake +g2")
+                .containsPattern("what +g2")
                 .containsPattern("rule .*4B.11")
                 .containsPattern("hint +Which line has changed this key");
         assertThat(bug.analyseInIsolation().firstMistake()).isEqualTo(full.firstMistake());
@@ -86,7 +86,7 @@ class FirstMistakeTest {
                 home, DELETIONS, "DeletionRequester", "setVersion\\(handover", "setVersion(group.curConfig()");
 
         assertThat(reportOf(bug))
-                .containsPattern("mistake \\S+ sends a Delete request for bucket 0 with version \\d instead of \\d")
+                .containsPattern("what \\S+ sends a Delete request for bucket 0 with version \\d instead of \\d")
                 .doesNotContain(" stuck ");
         assertThat(bug.failure.mistake().kind()).isEqualTo("diagnosis.wrong-version");
         assertOpensAt(bug, "DeletionRequester.sendDelete", "context.call(");
@@ -102,7 +102,7 @@ class FirstMistakeTest {
         PlantedBug bug = new PlantedBug(home, "anUnreachableGroupDelaysOnlyItsOwnTransfers", design);
 
         assertThat(bug.outcome.property()).isEqualTo(Property.HANDOVER);
-        assertThat(reportOf(bug)).containsPattern("mistake \\S+ deletes key .* before the handover is complete");
+        assertThat(reportOf(bug)).containsPattern("what \\S+ deletes key .* before the handover is complete");
         assertThat(bug.openMethods()).contains("GroupMachine.discard");
         assertThat(bug.openCalls(bug.markedEvents()).keySet()).contains("Transfer.discardCopy");
     }

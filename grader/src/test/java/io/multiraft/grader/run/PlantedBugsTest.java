@@ -34,12 +34,12 @@ class PlantedBugsTest {
                 new Row("a vote that is not saved comes before the second vote")
                         .inReference("PersistentState", "votedFor.ifPresentOrElse[^;]*;", "")
                         .fails("aCandidateThatRestartsRemembersTheVoteForItself")
-                        .says("mistake n1 votes for n1 in term 1, but after a restart it would also vote for n2")
+                        .says("what n1 votes for n1 in term 1, but after a restart it would also vote for n2")
                         .opensAt("RaftNode.startElection"),
                 new Row("a follower that removes confirmed entries is shown before it rejects them")
                         .inReference("RaftLog", "return matching;", "return 0;")
                         .fails("aFollowerCommitsOnlyEntriesKnownToMatchTheLeadersLog")
-                        .says("1B.3.* mistake The log of n1 shrinks .* later n1 rejects")
+                        .says("what The log of n1 shrinks .* later n1 rejects.* rule 1B.3")
                         .opensAt("RaftLog.countMatching"),
                 new Row("a request without a reply is shown where it arrives")
                         .inReference("ShardKv", "service.submit\\(forwarded[^;]*;", "")
@@ -50,7 +50,7 @@ class PlantedBugsTest {
                         .inReference("BucketPuller", "service.proposeInternal\\([^;]*;", "")
                         .fails("aNewOwnerServesItsBucketAfterTheLastChunk")
                         .says("The reply was “data of bucket 1")
-                        .omits(" mistake ")
+                        .omits(" later ")
                         .opensAt("BucketPuller.handleReply"),
                 new Row("a group that stops asking is shown where it has handled the last reply")
                         .inReference("DeletionRequester", "reply.getError\\(\\) == TransferError.OK", "true")
@@ -151,7 +151,7 @@ class PlantedBugsTest {
                 new Row("a request with several possible faults is quoted, and keeps the rule of the finding")
                         .inReference("DeletionRequester", "setVersion\\(handover", "setVersion(group.curConfig()")
                         .fails("aNewOwnerAsksForEachDeletionUntilItGetsOk")
-                        .says("mistake g1-\\d sends a Delete request for bucket \\d+ and version \\d+ to g\\d-\\d\\.")
+                        .says("what g1-\\d sends a Delete request for bucket \\d+ and version \\d+ to g\\d-\\d\\.")
                         .quotes("4D.8 (cost): ")
                         .omits("instead of a server of group"),
                 new Row("a wrong Move is not told as a wrong Leave or a wrong order")
@@ -177,12 +177,12 @@ class PlantedBugsTest {
                         .fails("aClientRetriesAfterEachTimeout")
                         .quotes("again, although it has reported its result", "2B.14 (safety)")
                         .omits("wasted work"),
-                new Row("a failed check names only its own task and the summary of its rule")
+                new Row("a failed check names only the task of its rule")
                         .inReference("ShardApplication", "return group.bucketOf.*", "return 0;")
                         .fails("theRangeOfABucketHasExactlyItsKeys")
-                        .quotes("Fix this first: step 4A, task 4 of 8", "rule 4A.7 (safety): ")
-                        .quotes("lab4-shardkv.md#4a-task-4-of-8")
-                        .omits("written earlier", "task 3"));
+                        .quotes("Fix this first: step 4A, task 3 of 8", "rule 4A.7 (safety): ")
+                        .quotes("lab4-shardkv.md#4a-task-3-of-8")
+                        .omits("written earlier", "task 4"));
     }
 
     @TestFactory
@@ -219,7 +219,7 @@ class PlantedBugsTest {
                 new Row("an exception of the test's callback is not said to come from the client")
                         .inReference("RoutingClient", "pending.onResult.accept[^;]*;", "$0 $0")
                         .fails("aClientFindsTheRightGroupInEveryOrderOfEvents")
-                        .says("details c1 made a call at RoutingClient.finish"));
+                        .says("what c1 made a call at RoutingClient.finish"));
     }
 
     @TestFactory

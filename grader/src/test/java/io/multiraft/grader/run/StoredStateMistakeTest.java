@@ -84,7 +84,7 @@ class StoredStateMistakeTest {
 
         assertThat(bug.mainLine()).containsPattern("state.(put|delete)");
         assertThat(bug.report())
-                .contains("This happens in call " + bug.failure.mistake().event() + " of the test.");
+                .contains("The first wrong action is in call " + bug.failure.mistake().event() + " of the test.");
     }
 
     @ParameterizedTest

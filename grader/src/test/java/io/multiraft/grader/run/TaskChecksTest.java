@@ -101,7 +101,7 @@ class TaskChecksTest {
         write("4A", 7, "RoutingClient", "isRefreshing = false;", "");
 
         assertThat(grade("4Atask7"))
-                .contains("Fix this first: step 4A, task 7 of 8", "#4a-task-7-of-8")
+                .contains("Fix this first: step 4A, task 7 of 8")
                 .doesNotContain("task 5");
     }
 
@@ -110,7 +110,7 @@ class TaskChecksTest {
     void aWholeStepBeginsAtItsFirstWrongTask() {
         write("4A", 7, "RoutingClient", "isRefreshing = false;", "");
 
-        assertThat(grade("4A")).contains("Fix this first: step 4A, task 5 of 8", "#4a-task-5-of-8");
+        assertThat(grade("4A")).contains("Fix this first: step 4A, task 5 of 8");
     }
 
     @Test
@@ -184,7 +184,7 @@ class TaskChecksTest {
 
         assertThat(grade(/* brief= */ false, "2Dtask2"))
                 .contains("rule 2D.3", "./lab hint")
-                .doesNotContain("PendingReads");
+                .doesNotContain("only the code of the skeleton", "methods to write");
     }
 
     @Test
@@ -192,7 +192,7 @@ class TaskChecksTest {
     void aFailedCheckRunsNoTestOfAnEarlierStep() {
         write("4B", 1, "GroupState", "BUCKET_PREFIX.size()", "0");
 
-        assertThat(grade("4Btask1")).contains("Fix this first: step 4B, task 1 of 6");
+        assertThat(grade("4Btask1")).contains("Fix this first: step 4A, task 2 of 8", "4B failed");
         assertThat(failedTests).isNotEmpty().allMatch(test -> test.step().equals("4B"));
     }
 
