@@ -112,6 +112,6 @@ class FirstScreenTest {
 
         assertThat(bug.markedEvents())
                 .anyMatch(event -> event.path("applied").toString().contains("delete="));
-        assertThat(visible("#diagram .label")).containsPattern("\\d\\. .*Delete");
+        assertThat(visible("#diagram .label")).containsPattern("[A-Z]\\. .*Delete");
     }
 }
