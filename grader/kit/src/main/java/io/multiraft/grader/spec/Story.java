@@ -7,7 +7,6 @@ import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -46,7 +45,7 @@ public final class Story {
     public static List<Text> withEvidence(List<Text> lines, List<Text> described, Set<Text> evidence) {
         Set<Text> told = Sets.newIdentityHashSet();
         lines.stream().flatMap(Story::textsIn).forEach(told::add);
-        Map<Text, Integer> positions = new IdentityHashMap<>();
+        IdentityHashMap<Text, Integer> positions = new IdentityHashMap<>();
         described.forEach(sentence -> positions.put(sentence, positions.size()));
         List<Text> missing = new ArrayList<>(described.stream()
                 .filter(sentence -> evidence.contains(sentence) && !told.contains(sentence))
