@@ -39,7 +39,7 @@ class PlacesTest {
         assertThat(bug.reportInOneLine())
                 .containsSubsequence(" what ", " rule ", " where " + sentence, ".java:" + place.line() + ": ", line, " next ");
         assertThat(bug.markedEvents()).anyMatch(event -> event.path("number").asLong() == place.event());
-        assertThat(new CodeText(code).ownLinesOf(code.mainEvent().orElseThrow()))
+        assertThat(new CodeText(code).ownLinesOf(code.mainEvent().orElseThrow(), 1))
                 .as("the last hint")
                 .anyMatch(each -> each.contains(".java:" + place.line() + " ") && each.contains(line));
     }

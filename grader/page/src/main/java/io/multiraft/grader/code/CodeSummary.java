@@ -52,10 +52,10 @@ public record CodeSummary(List<Event> events, Listing listing, long lastEvent, S
         return events.stream().anyMatch(event -> event.node().isEmpty());
     }
 
-    /** The event of the {@link #places}, or else the one at which the page opens; empty if no code is recorded. */
+    /** The event of the {@link #places}; empty if there are none. */
     public Optional<Event> mainEvent() {
         return events.reversed().stream()
-                .filter(event -> places.isEmpty() || event.number() == places.getFirst().event())
+                .filter(event -> !places.isEmpty() && event.number() == places.getFirst().event())
                 .findFirst();
     }
 

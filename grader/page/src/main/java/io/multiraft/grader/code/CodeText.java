@@ -34,13 +34,31 @@ public record CodeText(CodeSummary summary) {
         return printable(lines);
     }
 
-    /** A heading, and the lines that {@code event} has executed in the methods that the page unfolds. */
-    public List<String> ownLinesOf(CodeSummary.Event event) {
-        List<String> lines = new ArrayList<>(List.of(Text.format("code.ran-these", actorOf(event))));
-        event.code().calls().stream()
+    /**
+     * A heading, and the lines that {@code event} has executed in the methods that the page unfolds. If these are more than
+     * {@code maxLines}, the deepest calls are left out, except for those with the {@linkplain CodeSummary#places places}.
+     */
+    public List<String> ownLinesOf(CodeSummary.Event event, int maxLines) {
+        List<EventCode.Call> open = event.code().calls().stream()
                 .filter(call -> call.fold() == EventCode.Fold.OPEN)
-                .forEach(call -> addCall(call, lines));
+                .toList();
+        int deepest = open.stream().mapToInt(EventCode.Call::depth).max().orElse(0);
+        int depth = deepest;
+        while (depth > 0 && linesOf(open, depth).size() > maxLines) {
+            depth--;
+        }
+        List<String> lines = new ArrayList<>(List.of(Text.format("code.ran-these", actorOf(event))));
+        lines.addAll(linesOf(open, depth));
+        if (depth < deepest) {
+            lines.add(Text.format("code.deeper-calls", event.number()));
+        }
         return printable(lines);
+    }
+
+    private List<String> linesOf(List<EventCode.Call> calls, int maxDepth) {
+        List<String> lines = new ArrayList<>();
+        calls.stream().filter(call -> call.depth() <= maxDepth || call.main()).forEach(call -> addCall(call, lines));
+        return lines;
     }
 
     private static List<String> printable(List<String> lines) {

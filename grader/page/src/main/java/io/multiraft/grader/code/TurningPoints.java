@@ -18,10 +18,12 @@ import java.util.Optional;
  */
 public record TurningPoints(RecordedCode code, MethodSources sources, int bucket) {
     /**
-     * The last such condition in one of the {@code methods}. Most events also pass conditions that
-     * concern other work, so without these methods, there is an answer only if the code has turned away just once.
+     * The last such condition in one of the {@code methods}.
+     *
+     * @param acceptsOthers whether a condition of another method will do. Most events also pass conditions that concern
+     *     other work, so this must be the only one of its event
      */
-    public Optional<CallLine> lastIn(Collection<String> methods) {
+    public Optional<CallLine> lastIn(Collection<String> methods, boolean acceptsOthers) {
         List<CallLine> all = code.calls().stream()
                 .filter(call -> sources.isOwn(call) && !code.isAside(call, bucket))
                 .filter(call -> !(call.resultFor(bucket).orElse(null) instanceof MethodCall.Result(Boolean _, _)))
@@ -29,7 +31,7 @@ public record TurningPoints(RecordedCode code, MethodSources sources, int bucket
                 .toList();
         return Streams.findLast(all.stream()
                         .filter(line -> methods.contains(line.call().method().qualifiedName())))
-                .or(() -> all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty());
+                .or(() -> acceptsOthers && all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty());
     }
 
     private static Optional<CallLine> in(MethodCall call) {

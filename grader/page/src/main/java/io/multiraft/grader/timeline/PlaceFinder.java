@@ -74,11 +74,24 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
         Timeline timeline = explanation.timeline();
         Optional<Integer> named = run.laneNamedIn(cause).filter(lane -> run.latestOf(lane).anyMatch(run::hasOwnCode));
         boolean isAboutResult = kind().equals(Optional.of(ActionKind.REPLY)) && run.hasWrongResult();
-        return Stream.concat(Stream.of(timeline.focus()), timeline.keyEvents().reversed().stream())
+        // a test that counts calls names no event, and the last of these calls is as good as any
+        Stream<Integer> counted = kind().filter(Set.of(ActionKind.COMPACT, ActionKind.PROPOSE)::contains).stream()
+                .flatMap(any -> run.before(run.size()).boxed());
+        return Streams.concat(Stream.of(timeline.focus()), timeline.keyEvents().reversed().stream(), counted)
                 .map(run::nearestWithCode)
                 .filter(run::hasOwnCode)
                 .filter(event -> isAboutResult || named.isEmpty() || run.isOn(named.get(), event))
                 .distinct();
+    }
+
+    /** Whether a timer has done the same before the node got its last message, when nothing was missing yet. */
+    private boolean isRoutine(int index) {
+        Timeline.Event event = run.event(index);
+        return event.kind == EventKind.TIMER
+                && run.before(index)
+                        .filter(earlier -> run.isOn(event.lane, earlier))
+                        .dropWhile(earlier -> run.event(earlier).kind != EventKind.MESSAGE)
+                        .anyMatch(earlier -> run.event(earlier).path == event.path);
     }
 
     private Optional<ActionKind> kind() {
@@ -180,7 +193,7 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
         if (values.isEmpty() || !(values.getLast() instanceof Long reported)) {
             return Optional.empty();
         }
-        return run.codeOf(event).notes().reversed().stream()
+        return run.codeOf(event).notes().stream()
                 .filter(note -> note.value() instanceof Number value && value.longValue() == reported)
                 .flatMap(note -> at(event, lines(event).withNote(note::equals), place ->
                         Text.of("place.change", actor(event), nameOfField(note), reported, place)).stream())
@@ -204,7 +217,7 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
                 .flatMap(task -> task.methods().stream())
                 .toList();
         Optional<CallLine> condition =
-                new TurningPoints(run.codeOf(event), run.sources(), explanation.bucket()).lastIn(ofRules);
+                new TurningPoints(run.codeOf(event), run.sources(), explanation.bucket()).lastIn(ofRules, /* acceptsOthers= */ !isRoutine(event));
         return at(event, condition, place -> Text.of("place.turned-away", actor(event), place));
     }
 

@@ -9,7 +9,6 @@ import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.report.Paragraphs;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -23,7 +22,7 @@ import java.util.function.IntFunction;
  * @param lines the last level: a heading, and the student's lines that the wrong event has executed; empty without one
  */
 public record HintText(String id, Text topic, List<String> paragraphs, List<String> lines) {
-    private static final int MAX_LINES = 60;
+    private static final int MAX_LINES = 50;
 
     /**
      * The hint for a failure of {@code test} in {@code step}.
@@ -53,14 +52,9 @@ public record HintText(String id, Text topic, List<String> paragraphs, List<Stri
     }
 
     private static List<String> executedLines(CodeSummary code) {
-        Optional<CodeSummary.Event> event = code.mainEvent();
-        List<String> lines = event.map(new CodeText(code)::ownLinesOf).orElse(List.of());
-        if (lines.size() <= MAX_LINES) {
-            return lines.size() > 1 ? lines : List.of();
-        }
-        List<String> first = new ArrayList<>(lines.subList(0, MAX_LINES));
-        first.add(Text.format("report.more-lines", event.orElseThrow().number()));
-        return first;
+        return code.mainEvent()
+                .map(event -> new CodeText(code).ownLinesOf(event, MAX_LINES))
+                .orElse(List.of());
     }
 
     /** The hint that explains how to begin a step. */

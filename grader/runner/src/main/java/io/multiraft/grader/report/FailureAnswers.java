@@ -13,6 +13,8 @@ import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.spec.Folding;
+import io.multiraft.grader.spec.Story;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,9 +74,14 @@ public final class FailureAnswers {
     private void printWhat(Paragraphs paragraphs) {
         FailureText.print(paragraphs, failure.messageText(), failure.firstMistake(), code);
         // Only randomized tests have a schedule. For them, the story is the list of faults.
+        boolean hasEvents = failure.schedule() == null;
+        List<Text> story =
+                hasEvents ? Story.shortened(failure.storyTexts(), Folding.MAX_EVENTS) : failure.storyTexts();
         paragraphs.printAll(
-                Text.format(failure.schedule() == null ? "report.label-events" : "report.label-faults"),
-                failure.shownStory());
+                Text.format(hasEvents ? "report.label-events" : "report.label-faults"),
+                story.stream()
+                        .map(line -> UntrustedText.printable(line.shown()))
+                        .toList());
         paragraphs.printAll(Text.format("report.label-printed"), PrintedLines.of(home, failure));
     }
 

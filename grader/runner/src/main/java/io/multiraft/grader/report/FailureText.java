@@ -6,14 +6,17 @@ import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Says what went wrong in a run: a short headline, and then each further fact on its own line. */
@@ -75,9 +78,19 @@ public final class FailureText {
                 Text.format(label),
                 sentences.map(UntrustedText::printable).filter(printed::add).toList());
         mistake.ifPresent(first -> printNew.accept("report.label-what", first.facts().shownSentences().stream()));
-        printNew.accept(mistake.isPresent() ? "page.ui.label-later" : "report.label-what", lines(facts).stream());
+        if (mistake.filter(first -> saysAllOf(first.facts(), facts)).isEmpty()) {
+            printNew.accept(mistake.isPresent() ? "page.ui.label-later" : "report.label-what", lines(facts).stream());
+        }
         recording
                 .map(CodeSummary::question)
                 .ifPresent(question -> printNew.accept("page.ui.label-stuck", question.lines()));
+    }
+
+    /** Whether a finding only repeats the first wrong action: it has the same rules, and names nothing else. */
+    private static boolean saysAllOf(Text mistake, Text finding) {
+        Function<Text, List<Object>> values =
+                facts -> facts.arguments().stream().map(Argument::value).toList();
+        return !Collections.disjoint(new Finding(null, mistake).rules(), new Finding(null, finding).rules())
+                && values.apply(mistake).containsAll(values.apply(finding));
     }
 }

@@ -192,7 +192,8 @@ final class AcknowledgementOracle extends RaftOracle {
                 term,
                 reply.methodName(),
                 reply.sentEvent());
-        String ruleOfRequest = group.hasRemovedItself(message.to(), term) ? "1G.11" : "1B.4";
+        String ruleOfAccepting = acknowledged.index() == 0 ? "1A.10" : "1B.4"; // index 0 concerns no entry
+        String ruleOfRequest = group.hasRemovedItself(message.to(), term) ? "1G.11" : ruleOfAccepting;
         Text named = status.narrow(
                 follower, facts, reported -> reported.getLastIndex() < acknowledged.index() ? "1B.3" : ruleOfRequest);
         throw new Violation(
