@@ -45,7 +45,7 @@ public final class WorkerPool implements Workers {
     }
 
     /** Creates a pool whose processes are started with additional JVM options. */
-    WorkerPool(int threads, List<String> options) {
+    public WorkerPool(int threads, List<String> options) {
         this.options = options;
         this.threads = threads;
     }
