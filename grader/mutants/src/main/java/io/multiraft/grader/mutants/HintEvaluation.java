@@ -220,7 +220,7 @@ public final class HintEvaluation {
      * Runs the tests whose failure could come first. Random runs are made in rounds, and the first round with a failure is
      * the last one of that kind of test, as with few schedules.
      */
-    private Optional<SingleFailure> primaryFailure(List<TestCase> tests, Path home) throws BadPatchException {
+    private Optional<SingleFailure> primaryFailure(List<TestCase> tests, Path home) {
         Map<GradeReport.Test, SingleFailure> failures = new LinkedHashMap<>();
         Optional<GradeReport.Test> chosen = Optional.empty();
         for (TestKind kind : TestKind.values()) {
@@ -232,7 +232,7 @@ public final class HintEvaluation {
                                 && !PrimaryFailure.canReplace(slice.test().name(), kind, chosen.get()))) {
                     continue;
                 }
-                if (runner.runOrThrow(slice.test(), slice.firstRun(), slice.endRunExclusive(), classes)
+                if (runner.run(slice.test(), slice.firstRun(), slice.endRunExclusive(), classes)
                         instanceof RunOutcome.Failure outcome) {
                     killed |= MutantEvaluation.properties(outcome).anyMatch(patch.expected()::contains);
                     SingleFailure failed = new SingleFailure(slice.test(), classes, outcome);

@@ -36,6 +36,11 @@ public final class LaterLabs {
             return !Collections.disjoint(packageNames(), other.packageNames());
         }
 
+        @Override
+        public String toString() {
+            return entry.toString();
+        }
+
         private List<String> packageNames() {
             return changed.stream().map(CompiledPackage::packageName).toList();
         }
@@ -214,8 +219,6 @@ public final class LaterLabs {
     }
 
     private static String namesOf(List<Design> stack) {
-        return stack.stream()
-                .map(design -> design.entry().lab() + "/" + design.entry().id())
-                .collect(Collectors.joining(", "));
+        return stack.stream().map(Design::toString).collect(Collectors.joining(", "));
     }
 }

@@ -64,11 +64,11 @@ public final class MutantEvaluation {
     }
 
     /** Executes the runs of {@code slice}; returns whether one of them killed the mutant. */
-    private boolean runUntilKilled(EvaluationPlan.Slice slice, CompiledLayers classes) throws BadPatchException {
+    private boolean runUntilKilled(EvaluationPlan.Slice slice, CompiledLayers classes) {
         long nextRun = slice.firstRun();
         while (nextRun < slice.endRunExclusive()
                 && !abandonedTests.contains(slice.test().name())) {
-            RunOutcome outcome = runner.runOrThrow(slice.test(), nextRun, slice.endRunExclusive(), classes);
+            RunOutcome outcome = runner.run(slice.test(), nextRun, slice.endRunExclusive(), classes);
             runs += Math.max(1, outcome.totals().runs());
             if (outcome.hasPassed()) {
                 return false;

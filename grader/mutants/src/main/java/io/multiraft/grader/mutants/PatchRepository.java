@@ -23,7 +23,12 @@ public record PatchRepository(Path folder, String place) {
     }
 
     /** A patch file that has not been read yet. */
-    public record Entry(String lab, String id, Path file) {}
+    public record Entry(String lab, String id, Path file) {
+        @Override
+        public String toString() {
+            return lab + "/" + id;
+        }
+    }
 
     /** All mutants of the repository {@code home}. */
     public static PatchRepository mutants(Path home) {

@@ -32,6 +32,16 @@ import java.util.stream.Stream;
  * so they share the JIT-compiled simulator and oracles. Each copy has its own class loader.
  */
 public final class PatchRunner implements AutoCloseable {
+    /** The grader checks its own invariants here. The patched code runs without assertions, as in a grading. */
+    private static final List<String> WORKER_OPTIONS = List.of("-ea:io.multiraft.grader...");
+
+    /** Ends the evaluation of an entry, so that it neither counts as a failed test nor is hidden by a later one. */
+    private static final class NoVerdict extends IllegalStateException {
+        NoVerdict(TestCase test, RunOutcome outcome) {
+            super(test.name() + " has no verdict: " + outcome.message());
+        }
+    }
+
     private final long seed;
     private final long runsPerPatch;
     private final ExecutorService threads;
@@ -62,13 +72,15 @@ public final class PatchRunner implements AutoCloseable {
                 all, Stream.of(Layer.values()).filter(compiler::hasReference).toList());
         this.reference = new PatchedReference(home);
         this.jobs = jobs;
-        this.workers = new WorkerPool(jobs);
+        this.workers = new WorkerPool(jobs, WORKER_OPTIONS);
         this.threads = Executors.newFixedThreadPool(jobs);
     }
 
     /**
      * Evaluates {@code entries}, several at a time, and passes the results to {@code onResult} in the order of the
      * entries.
+     *
+     * @throws IllegalStateException after the last entry, if the grader has failed for some of them
      */
     public <E, R> List<R> evaluateAll(List<E> entries, BiFunction<PatchRunner, E, R> evaluation, Consumer<R> onResult) {
         List<Future<R>> futures = new ArrayList<>();
@@ -76,9 +88,17 @@ public final class PatchRunner implements AutoCloseable {
             futures.add(threads.submit(() -> evaluation.apply(this, entry)));
         }
         List<R> results = new ArrayList<>();
-        for (Future<R> future : futures) {
-            results.add(FutureResults.await(future));
-            onResult.accept(results.getLast());
+        List<String> errors = new ArrayList<>();
+        for (int i = 0; i < entries.size(); i++) {
+            try {
+                results.add(FutureResults.await(futures.get(i)));
+                onResult.accept(results.getLast());
+            } catch (NoVerdict e) {
+                errors.add(entries.get(i) + ": " + e.getMessage());
+            }
+        }
+        if (!errors.isEmpty()) {
+            throw new IllegalStateException(String.join("\n", errors));
         }
         return results;
     }
@@ -120,26 +140,24 @@ public final class PatchRunner implements AutoCloseable {
         return patched;
     }
 
-    /** Executes runs {@code firstRun} to {@code endRunExclusive} of {@code test} on these classes. */
+    /**
+     * Executes runs {@code firstRun} to {@code endRunExclusive} of {@code test} on these classes.
+     *
+     * @throws IllegalStateException after an error in the grader, which {@link #evaluateAll} reports
+     */
     public RunOutcome run(TestCase test, long firstRun, long endRunExclusive, CompiledLayers classes) {
         replaceCrashedWorkers();
         workersInUse.readLock().lock();
         try {
-            return workers.execute(new RunRequest.Runs(
+            RunOutcome outcome = workers.execute(new RunRequest.Runs(
                     test.method(), classes, RunSeeds.from(seed).of(test.method(), firstRun, endRunExclusive)));
+            if (outcome instanceof RunOutcome.GraderError || outcome instanceof RunOutcome.NotRun) {
+                throw new NoVerdict(test, outcome);
+            }
+            return outcome;
         } finally {
             workersInUse.readLock().unlock();
         }
-    }
-
-    /** Like {@link #run}, but throws after an error in the grader, so that the failure of another test cannot hide it. */
-    RunOutcome runOrThrow(TestCase test, long firstRun, long endRunExclusive, CompiledLayers classes)
-            throws BadPatchException {
-        RunOutcome outcome = run(test, firstRun, endRunExclusive, classes);
-        if (outcome instanceof RunOutcome.GraderError) {
-            throw new BadPatchException("cannot be run: " + outcome.message());
-        }
-        return outcome;
     }
 
     /** A pool gives up after a few crashes, but the crash of one patch says nothing about the next. */
@@ -151,7 +169,7 @@ public final class PatchRunner implements AutoCloseable {
         try {
             if (workers.hasCrashed()) {
                 workers.close();
-                workers = new WorkerPool(jobs);
+                workers = new WorkerPool(jobs, WORKER_OPTIONS);
             }
         } finally {
             workersInUse.writeLock().unlock();

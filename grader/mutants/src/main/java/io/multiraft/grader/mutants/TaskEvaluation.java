@@ -211,9 +211,7 @@ public final class TaskEvaluation {
     private Result runCheck(String id, String lab, LabTask task, CompiledLayers classes) {
         for (TestCase test : catalogue.checkOf(task)) {
             RunOutcome outcome = runner.run(test, 0, test.runs(), classes);
-            if (outcome instanceof RunOutcome.GraderError) {
-                throw new IllegalStateException(test.name() + " could not judge " + id + ": " + outcome.message());
-            } else if (!outcome.hasPassed()) {
+            if (!outcome.hasPassed()) {
                 return new Result(id, lab, Status.KILLED, task.name(), test.name(), outcome.message());
             }
         }

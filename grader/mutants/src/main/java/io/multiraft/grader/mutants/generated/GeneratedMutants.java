@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants.generated;
 
+import com.google.common.collect.Maps;
 import io.multiraft.grader.mutants.PatchRunner;
 import io.multiraft.grader.mutants.TaskEvaluation;
 import io.multiraft.grader.mutants.generated.Classification.Status;
@@ -81,12 +82,13 @@ public final class GeneratedMutants {
         selected.forEach((lab, mutations) -> {
             ResultLog results = new ResultLog(home.resolve(".lab/generated"), lab + "-" + version);
             List<Status> ofLab = new ArrayList<>();
+            Map<String, Mutation> byId = Maps.uniqueIndex(mutations, Mutation::id);
             try (MutationEvaluation evaluation = new MutationEvaluation(runner, home)) {
                 runner.evaluateAll(
                         mutations,
                         (_, each) -> results.find(each.id()).orElseGet(() -> results.add(evaluation.evaluate(each))),
                         result -> {
-                            Mutation mutation = mutations.get(ofLab.size());
+                            Mutation mutation = byId.get(result.id());
                             Status status = classes.get(lab).statusOf(result);
                             ofLab.add(status);
                             entries.add(entryOf(lab, mutation, status, result.test()));

@@ -42,6 +42,11 @@ public record Mutation(String id, String step, ReferenceFile file, int line, int
         return file.source().substring(0, from) + replacement + file.source().substring(to);
     }
 
+    @Override
+    public String toString() {
+        return id;
+    }
+
     /** The change on one line. */
     public String description() {
         return (file.source().substring(from, to) + "  =>  " + replacement).replaceAll("\\s*\\n\\s*", " ");
