@@ -72,8 +72,10 @@ class OtherDesignsTest {
         "lab2, tick",
         "lab3, dragonboat",
         "lab3, reconcile",
+        "lab3, effects",
         "lab4, push",
         "lab4, outbox",
+        "lab4, effects",
         "lab4, eraft",
         "lab4, reconcile",
         "lab4, tikv"
