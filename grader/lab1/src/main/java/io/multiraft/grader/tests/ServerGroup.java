@@ -31,6 +31,8 @@ public class ServerGroup extends SystemUnderTest {
     /** A leader is established if no election starts for this time, which is longer than a heartbeat interval. */
     private static final Duration STABLE_TIME = Duration.ofMillis(100);
 
+    private static final Duration LONG_SILENCE = Duration.ofSeconds(12);
+
     /** A server that is cut off from an idle group has applied all but so many of its committed entries. */
     private static final int UNAPPLIED_ENTRIES = 2;
 
@@ -298,6 +300,30 @@ public class ServerGroup extends SystemUnderTest {
                 simulation.heal(address(node), address(other));
                 simulation.heal(address(other), address(node));
             }
+        }
+    }
+
+    /** Isolates the leader until the others have elected a new one, and waits until the whole group has a leader again. */
+    public void replaceLeader() {
+        int leader = awaitLeader();
+        isolate(leader);
+        awaitLeader();
+        rejoin(leader);
+        awaitLeader();
+    }
+
+    /**
+     * The replies of one follower after the other are lost for longer than the usual timeouts. The leader stays, so it
+     * keeps whatever it has concluded from that. {@code command} commits a command while a follower is silent.
+     */
+    public void silenceEachFollower(Runnable command) {
+        for (int follower : others(awaitLeader())) {
+            dropMessagesFrom(follower);
+            command.run();
+            run(LONG_SILENCE);
+            healNetwork();
+            command.run();
+            run(RaftLimits.CATCH_UP.duration()); // a leader that backs off may notice the follower only now
         }
     }
 

@@ -36,6 +36,13 @@ final class Lab1PaperBasicTests {
         commit(n1, "second");
     }
 
+    @Graded(step = "1B", points = 0, rules = "1B.8")
+    void equalCommandsGetEntriesOfTheirOwn(RaftTrial trial) {
+        RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
+        n1.becomeLeader();
+        Lab1PaperLeaderTests.proposeEqualCommands(n1);
+    }
+
     @Graded(step = "1B", points = 0, rules = "1B.leader-sends")
     void aLeaderSendsANewEntryToEachFollower(RaftTrial trial) {
         checkEntryIsSent(trial.nodeWithScriptedPeers(3), "x");
@@ -71,6 +78,7 @@ final class Lab1PaperBasicTests {
         n1.receive(peer(N3).inTerm(term + 1).heartbeat());
         n1.becomeLeader();
         commit(n1, "fifth", n2);
+        Lab1PaperLeaderTests.checkRepeatedRepliesConfirmNothingNew(trial.nodeWithScriptedPeers(5));
     }
 
     @Graded(step = "1D", points = 0, rules = "1D.1")

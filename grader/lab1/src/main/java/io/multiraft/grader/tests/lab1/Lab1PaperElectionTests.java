@@ -123,8 +123,11 @@ final class Lab1PaperElectionTests {
     static void checkOneVoteAsFollowerAndCandidate(RaftNodeUnderTest n1) {
         expectVoteGranted(n1, peer(N2).inTerm(3));
         expectVoteDenied(n1, peer(N3).inTerm(3), ONE_VOTE);
+        expectVoteGranted(n1, peer(N2).inTerm(3));
         expectVoteDenied(n1, peer(N4).inTerm(3), ONE_VOTE);
         expectVoteGranted(n1, peer(N3).inTerm(4));
+        // the request of the earlier term arrives again, and must leave the new vote alone
+        expectVoteDenied(n1, peer(N2).inTerm(3), /* currentTerm= */ 4, OLDER_TERM_VOTE_REQUEST);
         expectVoteDenied(n1, peer(N2).inTerm(4), ONE_VOTE);
         expectHeartbeatAccepted(n1, peer(N3).inTerm(4));
         expectVoteDenied(n1, peer(N2).inTerm(4), ONE_VOTE);
@@ -309,6 +312,18 @@ final class Lab1PaperElectionTests {
         n1.require(!n1.isLeaderWithin(TOLERANCE, term), Property.ELECTION_SAFETY, MAJORITY, electedWithOlderVotes);
         n1.receiveVote(n1.awaitVoteRequest(N5));
         expectElected(n1, term, /* votes= */ 2, /* groupSize= */ 5);
+        checkVotesOfTwoTermsAreNotAdded(trial.nodeWithScriptedPeers(5));
+    }
+
+    /** Each of two elections brings one vote in time, from different peers, and a denial. */
+    private static void checkVotesOfTwoTermsAreNotAdded(RaftNodeUnderTest n1) {
+        n1.receiveVote(n1.awaitElection());
+        n1.receiveDenial(n1.awaitVoteRequest(N4));
+        long term = n1.awaitElection().request().getTerm();
+        n1.receiveVote(n1.awaitVoteRequest(N3));
+        n1.receiveDenial(n1.awaitVoteRequest(N5));
+        Text facts = Text.of("raft-tests.elected-by-minority", term, 5, 1);
+        n1.require(!n1.isLeaderWithin(TOLERANCE, term), Property.ELECTION_SAFETY, MAJORITY, facts);
     }
 
     /** All but one of the votes that n1 needs arrive, each of them twice. Then the last one arrives. */

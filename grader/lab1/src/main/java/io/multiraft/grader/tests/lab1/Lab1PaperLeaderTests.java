@@ -117,6 +117,7 @@ final class Lab1PaperLeaderTests {
         checkReplyFromEarlierTerm(trial.nodeWithScriptedPeers(5), /* isLate= */ false);
         checkStaleRejections(trial.nodeWithScriptedPeers(3));
         checkStaleHints(trial.nodeWithScriptedPeers(3));
+        checkRepeatedRepliesConfirmNothingNew(trial.nodeWithScriptedPeers(5));
     }
 
     /**
@@ -144,6 +145,31 @@ final class Lab1PaperLeaderTests {
         Text situation = Text.of("raft-tests.reply-of-older-term", secondTerm, n2.lastLogIndex(), firstTerm);
         expectNotCommitted(n1, entry, MATCH_INDEX, situation, n3, n4);
         expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, N5, newerEntry));
+    }
+
+    /**
+     * All commands are equal. n2 and n3 acknowledge the first two, but only n2 the third. Then all their replies arrive
+     * again.
+     */
+    static void checkRepeatedRepliesConfirmNothingNew(RaftNodeUnderTest n1) {
+        n1.becomeLeader();
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
+        expectCommitted(n1, proposeEqualCommands(n1), "equal", n2, n3);
+        ProposedEntry entry = propose(n1, "equal");
+        replicate(n1, entry, n2);
+        n2.repeatReplies();
+        n3.repeatReplies();
+        expectNotCommitted(n1, entry, MATCH_INDEX, Text.of("raft-tests.only-minority-has-it", 2, 5), n2);
+    }
+
+    /** Two clients send the leader the same command. Returns the entry of the second. */
+    static ProposedEntry proposeEqualCommands(RaftNodeUnderTest n1) {
+        ProposedEntry first = propose(n1, "equal");
+        ProposedEntry second = propose(n1, "equal");
+        Text facts = Text.of("raft-tests.equal-command-without-entry", first.index(), second.index());
+        n1.require(second.index() > first.index(), Text.EMPTY, facts);
+        return second;
     }
 
     /** n3 rejects many requests, but the rejections reach n1 only when the log of n3 already matches the leader's. */

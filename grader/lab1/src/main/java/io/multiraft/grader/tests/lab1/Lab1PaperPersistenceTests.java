@@ -68,6 +68,11 @@ final class Lab1PaperPersistenceTests {
             }
             term += n1.random().nextInt(1, 4);
         }
+        // following the leader of a term must not erase the saved vote of that term
+        expectVoteGranted(n1, peer(N2).inTerm(term));
+        n1.receive(peer(N2).inTerm(term).heartbeat());
+        restart(n1);
+        expectVoteDenied(n1, peer(N3).inTerm(term));
     }
 
     @Graded(step = "1C", points = 1, rules = "1C.1 1C.2")
@@ -94,6 +99,9 @@ final class Lab1PaperPersistenceTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         for (int round = 0; round < 3; round++) {
             long term = n1.awaitElection().request().getTerm();
+            if (round == 1) {
+                n1.receive(peer(N3).inTerm(term).heartbeat()); // n1 has lost, but it has still voted
+            }
             restart(n1);
             expectVoteDenied(n1, peer(N2).inTerm(term));
             if (term > 1) { // no candidate has the term 0
@@ -130,6 +138,22 @@ final class Lab1PaperPersistenceTests {
                 n1,
                 peer(N3).inTerm(term + 5).heartbeat().after("3@" + (term + 5)).leaderCommit(3));
         expectApplied(n1, /* firstIndex= */ 1, "1@1", "second", "third");
+
+        RaftNodeUnderTest repaired = trial.nodeWithScriptedPeers(3);
+        Lab1PaperReplicationTests.repeatRequestsAfterARepair(repaired);
+        restart(repaired);
+        expectLogKept(repaired, "4@2");
+        checkLongLogIsCut(trial.nodeWithScriptedPeers(3));
+    }
+
+    /** The removed indices have one to three digits, and one or two bytes. */
+    private static void checkLongLogIsCut(RaftNodeUnderTest n1) {
+        n1.fillLog(N2, CompactedLogs.logOfTerm(1, 300));
+        restart(n1);
+        long term = expectLogKept(n1, "300@1") + 1;
+        expectEntryKept(n1, peer(N3).inTerm(term).entries("9@" + term).after("8@1"));
+        restart(n1);
+        expectLogKept(n1, "9@" + term);
     }
 
     @Graded(step = "1C", points = 1, rules = "1C.2 1C.5")

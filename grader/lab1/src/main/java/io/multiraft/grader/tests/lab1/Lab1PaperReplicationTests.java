@@ -77,6 +77,8 @@ final class Lab1PaperReplicationTests {
         expectRejected(n1, peer(N3).inTerm(5).heartbeat().after("5@5").leaderCommit(2));
         expectRejected(n1, peer(N3).inTerm(5).entries("5@5").after("4@4").leaderCommit(2));
         expectRejected(n1, peer(N3).inTerm(5).entries("4@4", "5@5").after("3@4").leaderCommit(2));
+        expectRejected(n1, peer(N3).inTerm(5).heartbeat().after("3@4").leaderCommit(2));
+        expectApplied(n1);
         expectAccepted(n1, peer(N3).inTerm(5).entries("3@4", "4@4", "5@5").after("2@1"));
         expectAccepted(n1, peer(N3).inTerm(5).heartbeat().after("5@5"));
         expectAccepted(n1, peer(N3).inTerm(5).heartbeat().after("5@5").leaderCommit(5));
@@ -129,6 +131,18 @@ final class Lab1PaperReplicationTests {
         expectAccepted(n1, peer(N3).inTerm(8).entries("3@8", "4@8").after("2@7"));
         expectAccepted(n1, peer(N3).inTerm(8).heartbeat().after("4@8").leaderCommit(4));
         expectApplied(n1, "1@1", "2@7", "3@8", "4@8");
+        checkOnlyTermsTellEntriesApart(trial.nodeWithScriptedPeers(3));
+    }
+
+    /** All entries have the same command, as if several clients had sent it. The conflict is at the first index. */
+    private static void checkOnlyTermsTellEntriesApart(RaftNodeUnderTest n1) {
+        LogEntry older = entry(1, "equal");
+        LogEntry newer = entry(2, "equal");
+        expectAccepted(n1, peer(N2).inTerm(1).entries(older, older, older));
+        expectAccepted(n1, peer(N3).inTerm(2).entries(newer));
+        expectAccepted(n1, peer(N3).inTerm(2).entries(newer).after("1@2").leaderCommit(2));
+        expectApplied(n1, "equal", "equal");
+        expectLastEntry(n1, "2@2", "1B.3");
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.3 1B.4")
@@ -148,6 +162,22 @@ final class Lab1PaperReplicationTests {
         expectAccepted(n1, peer(N2).inTerm(9).entries("5@1").after("4@1").leaderCommit(5));
         expectApplied(n1, "1@1", "2@1", "3@1", "4@1", "5@1");
         expectLastEntry(n1, "5@1", "1B.4");
+        RaftNodeUnderTest repaired = trial.nodeWithScriptedPeers(3);
+        repeatRequestsAfterARepair(repaired);
+        expectLastEntry(repaired, "4@2", "1B.3");
+    }
+
+    /** The request that has removed a conflict arrives again when the log ends with 4@2. So do those of the old leader. */
+    static void repeatRequestsAfterARepair(RaftNodeUnderTest n1) {
+        Peer.AppendEntries ofOldLeader = peer(N2).inTerm(1).entries("1@1", "2@1", "3@1");
+        Peer.AppendEntries repair = peer(N3).inTerm(2).entries("2@2").after("1@1");
+        expectAccepted(n1, ofOldLeader);
+        expectAccepted(n1, repair);
+        expectAccepted(n1, peer(N3).inTerm(2).entries("2@2", "3@2", "4@2").after("1@1"));
+        expectAccepted(n1, repair);
+        n1.receive(ofOldLeader);
+        n1.receive(peer(N2).inTerm(1).heartbeat().after("1@1").leaderCommit(1));
+        expectApplied(n1);
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.6 1B.7")

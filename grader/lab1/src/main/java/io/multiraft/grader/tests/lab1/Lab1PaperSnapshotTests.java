@@ -25,8 +25,10 @@ import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.afterEntry;
 import static io.multiraft.grader.tests.lab1.SnapshotTransfer.SEND_SNAPSHOT;
 import static io.multiraft.grader.tests.lab1.SnapshotTransfer.expectSnapshotsClosed;
 
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
+import io.multiraft.grader.lab1.spec.Peer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
@@ -42,6 +44,7 @@ import io.multiraft.raft.rpc.SnapshotRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
 
 /**
@@ -165,6 +168,29 @@ final class Lab1PaperSnapshotTests {
         expectLastEntry(n1, "10@2", "1D.2");
 
         checkFollowerCompactsBeforeItsLeader(trial.cluster(3));
+        Demand.by("1D.2").run(() -> checkLeaderCommitsWithoutLaggingFollower(nodeWithCompaction(trial)));
+    }
+
+    /**
+     * n3 asks for compacted entries, and then falls silent for so long that n1 may give up a transfer. No command may make
+     * n1 read the entries that n3 lacks.
+     */
+    private static void checkLeaderCommitsWithoutLaggingFollower(RaftNodeUnderTest n1) {
+        LogEntry[] log = logOfTerm(1, RaftDimensions.TRAILING_ENTRIES + 12);
+        fillAndCommit(n1, log, log.length);
+        n1.becomeLeader(N2);
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2, log);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
+        n3.enableConflictHints();
+        n3.delayChunks(true);
+        for (int i = 0; i < 4; i++) {
+            commit(n1, "with n3 " + i, n2, n3);
+            ScriptedFollower.respondFor(n1, Duration.ofMillis(60), n2, n3);
+        }
+        for (int i = 0; i < 12; i++) {
+            ScriptedFollower.respondFor(n1, Duration.ofSeconds(1), n2);
+            commit(n1, "without n3 " + i, n2);
+        }
     }
 
     /**
@@ -230,20 +256,15 @@ final class Lab1PaperSnapshotTests {
         LogEntry[] log = logWithTerms(1, 1, 1, 1, 1, 1);
         fillAndCommit(n1, log, 4);
         for (int index = 3; index <= 4; index++) {
-            InstallSnapshotReply reply = n1.receive(
-                    peer(N2).inTerm(1).snapshot(afterEntry(log, index).whole()));
-            Text oldSnapshotNotDone = Text.of("raft-tests.old-snapshot-not-done", index);
-            n1.require(reply.getDone(), Property.LIVENESS, Text.of("raft-tests.must-reply-done"), oldSnapshotNotDone);
+            expectOldSnapshotDone(
+                    n1,
+                    List.of(peer(N2).inTerm(1).snapshot(afterEntry(log, index).whole())));
             expectLastApplied(n1, 4);
             expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("6@1").leaderCommit(4));
         }
         n1.receive(peer(N3).inTerm(5).heartbeat().after("6@1").leaderCommit(4));
-        InstallSnapshotReply replyToOlderTerm =
-                n1.receive(peer(N2).inTerm(1).snapshot(afterEntry(log, 6).whole()));
-        n1.require(
-                !replyToOlderTerm.getDone() && replyToOlderTerm.getTerm() == 5,
-                Text.of("raft-tests.must-reject-older-snapshot"),
-                Text.of("raft-tests.reply-to-older-snapshot", replyToOlderTerm.getDone(), replyToOlderTerm.getTerm()));
+        expectOlderTermRejected(
+                n1, n1.receive(peer(N2).inTerm(1).snapshot(afterEntry(log, 6).whole())));
         expectLastApplied(n1, 4);
         InstallSnapshotReply replyToHigherTerm =
                 n1.receive(peer(N3).inTerm(8).snapshot(afterEntry(log, 3).whole()));
@@ -258,13 +279,50 @@ final class Lab1PaperSnapshotTests {
                         : Text.of("raft-tests.term-of-snapshot-ignored", replyToHigherTerm.getTerm()));
         expectLastEntry(n1, "6@1", "1D.4");
         n1.restart(); // now only the state machine knows that four entries are committed
-        n1.require(
-                n1.receive(peer(N3).inTerm(20).snapshot(afterEntry(log, 3).whole()))
-                        .getDone(),
-                Property.LIVENESS,
-                Text.of("raft-tests.must-reply-done"),
-                Text.of("raft-tests.old-snapshot-not-done", 3));
+        expectOldSnapshotDone(
+                n1, List.of(peer(N3).inTerm(20).snapshot(afterEntry(log, 3).whole())));
         checkChunksResetElectionTimer(trial.nodeWithScriptedPeers(3));
+        checkEachChunkOfAnOldSnapshotIsIgnored(trial.nodeWithScriptedPeers(3));
+    }
+
+    /**
+     * n1 installs a snapshot of three chunks, and gets further entries. Each chunk arrives again, in its own term and when
+     * there is a new leader.
+     */
+    private static void checkEachChunkOfAnOldSnapshotIsIgnored(RaftNodeUnderTest n1) {
+        ScriptedSnapshot snapshot = afterEntry(logOfTerm(1, 9), 9);
+        List<Peer.InstallSnapshot> chunks = IntStream.range(0, 3)
+                .mapToObj(number -> peer(N2).inTerm(1).snapshot(snapshot.chunkAt(number * RECORDS_PER_CHUNK)))
+                .toList();
+        chunks.forEach(n1::receive);
+        expectLastApplied(n1, 9);
+        expectAccepted(
+                n1, peer(N2).inTerm(1).entries("10@1", "11@1").after("9@1").leaderCommit(9));
+        expectOldSnapshotDone(n1, chunks);
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("11@1").leaderCommit(10));
+        expectOldSnapshotDone(n1, chunks.reversed());
+        expectLastApplied(n1, 10);
+        expectAccepted(n1, peer(N3).inTerm(5).heartbeat().after("11@1").leaderCommit(10));
+        for (Peer.InstallSnapshot chunk : chunks) {
+            expectOlderTermRejected(n1, n1.receive(chunk));
+        }
+        expectLastEntryAcrossRestart(n1, "11@1");
+    }
+
+    private static void expectOldSnapshotDone(RaftNodeUnderTest n1, List<Peer.InstallSnapshot> chunks) {
+        for (Peer.InstallSnapshot chunk : chunks) {
+            Text facts =
+                    Text.of("raft-tests.old-snapshot-not-done", chunk.message().getLastIncludedIndex());
+            n1.require(n1.receive(chunk).getDone(), Property.LIVENESS, Text.of("raft-tests.must-reply-done"), facts);
+        }
+    }
+
+    /** Checks the reply to a chunk of term 1, when n1 is in term 5. */
+    private static void expectOlderTermRejected(RaftNodeUnderTest n1, InstallSnapshotReply reply) {
+        n1.require(
+                !reply.getDone() && reply.getTerm() == 5,
+                Text.of("raft-tests.must-reject-older-snapshot"),
+                Text.of("raft-tests.reply-to-older-snapshot", reply.getDone(), reply.getTerm()));
     }
 
     private static void checkChunksResetElectionTimer(RaftNodeUnderTest n1) {
@@ -383,6 +441,7 @@ final class Lab1PaperSnapshotTests {
                 "raft-tests.mixed-snapshot", newer.records().size(), describeDifference(newer.records(), n3.records()));
         n1.require(n3.records().equals(newer.records()), Property.STATE_MACHINE_SAFETY, MIXING, mixedSnapshot);
         expectNextOffset(n1, replyToEarlyChunk, 0, MIXING);
+        checkEachChunkOfAnOldSnapshotIsIgnored(trial.nodeWithScriptedPeers(3));
     }
 
     private static Text describeDifference(List<SnapshotRecord> expected, List<SnapshotRecord> actual) {

@@ -63,6 +63,13 @@ final class Lab1ScenarioReplicationTests {
     @Graded(step = "1B", points = 1, rules = "1B.16", runs = 10)
     void eachCommandIsSentOnceToEachFollowerInFewRequests(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
+        expectCheapCommands(trial, cluster);
+        checkRequestsEndAfterFaults(cluster);
+        cluster.silenceEachFollower(() -> cluster.commit(1).onServers(2));
+        expectCheapCommands(trial, cluster);
+    }
+
+    private static void expectCheapCommands(RaftTrial trial, RaftCluster cluster) {
         cluster.commit(1).onServers(3);
         int leader = cluster.awaitLeader();
         long requestsBefore = cluster.requestsSent();
@@ -89,7 +96,6 @@ final class Lab1ScenarioReplicationTests {
                 Text.of("raft-tests.too-many-bytes", REPLICATION_BYTES.value(), sentBytes));
 
         trial.remarkOnSlowCommits(cluster);
-        checkRequestsEndAfterFaults(cluster);
     }
 
     /** Retries and duplicated replies must not start exchanges that go on forever. */

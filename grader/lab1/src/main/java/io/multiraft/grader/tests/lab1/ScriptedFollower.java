@@ -40,6 +40,7 @@ public final class ScriptedFollower {
     private final List<InstallSnapshotRequest> chunks = new ArrayList<>();
     private final Deque<Incoming<InstallSnapshotRequest>> delayedChunks = new ArrayDeque<>();
     private final Deque<Runnable> heldReplies = new ArrayDeque<>();
+    private final List<Runnable> sentReplies = new ArrayList<>();
     private Predicate<AppendEntriesRequest> heldRequestFilter = request -> false;
     private long lastDeliveredIndex = Long.MAX_VALUE;
     private boolean delaysChunks;
@@ -104,6 +105,11 @@ public final class ScriptedFollower {
     void releaseReplies() {
         heldReplies.forEach(Runnable::run);
         heldReplies.clear();
+    }
+
+    /** Each reply to an AppendEntries so far arrives again, the latest first. */
+    void repeatReplies() {
+        sentReplies.reversed().forEach(Runnable::run);
     }
 
     /** Sends the oldest reply that was held back; false if there is none. */
@@ -286,6 +292,7 @@ public final class ScriptedFollower {
             heldReplies.add(() -> node.receiveReply(incoming, reply));
         } else {
             node.receiveReply(incoming, reply);
+            sentReplies.add(() -> node.receiveReply(incoming, reply));
         }
     }
 
