@@ -94,7 +94,13 @@ public final class KvTrial extends Trial {
 
     /** Tests the service with fixed events that go through the rules of the task that leads to {@code stage}. */
     public void runEvents(ServiceStage stage) {
+        runEvents(stage, /* runs= */ 1);
+    }
+
+    /** The same for a test with so many {@code runs}, which share all but the first case. */
+    public void runEvents(ServiceStage stage, int runs) {
         execute(ServiceInputs.ofTask(stage, implementations(), seed()));
+        executeShare(ServiceInputs.ofRules(stage, implementations(), seed()), runs);
     }
 
     /** Tests that the service repeats long replies to duplicates. */

@@ -150,6 +150,7 @@ public final class ScriptedClients {
     private String valueOf(Value value) {
         return switch (value) {
             case UNIQUE -> "v" + ++valueCount;
+            case COMMON -> "v";
             case EMPTY -> "";
             case BELOW_LIMIT -> ".".repeat(limits.maxValueBytes() - 1);
             case AT_LIMIT -> ".".repeat(limits.maxValueBytes());

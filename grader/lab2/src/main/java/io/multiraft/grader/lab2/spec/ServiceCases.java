@@ -45,38 +45,38 @@ public final class ServiceCases {
 
     private static final Pick N1 = Pick.FIRST;
     private static final Pick N2 = new Pick(1);
-    private static final Pick CLIENT = Pick.FIRST;
-    private static final Pick OTHER_CLIENT = new Pick(1);
+    static final Pick CLIENT = Pick.FIRST;
+    static final Pick OTHER_CLIENT = new Pick(1);
     private static final Pick READER = new Pick(2);
     private static final Pick SCOPE = Pick.FIRST;
-    private static final Receiver LEADER = new Receiver(/* prefersLeader= */ true, N1);
+    static final Receiver LEADER = new Receiver(/* prefersLeader= */ true, N1);
     private static final Receiver AT_N1 = new Receiver(/* prefersLeader= */ false, N1);
     private static final Receiver AT_N2 = new Receiver(/* prefersLeader= */ false, N2);
-    private static final ServiceStep.Key KEY = new ServiceStep.Key(Pick.FIRST, /* isTooLong= */ false);
+    static final ServiceStep.Key KEY = new ServiceStep.Key(Pick.FIRST, /* isTooLong= */ false);
 
-    private static final ServiceStep APPEND = command(CLIENT, Operation.APPEND, Value.UNIQUE);
-    private static final ServiceStep DELETE = command(CLIENT, Operation.DELETE, Value.EMPTY);
-    private static final ServiceStep PUT = command(CLIENT, Operation.PUT, Value.UNIQUE);
-    private static final ServiceStep FILL = command(CLIENT, Operation.PUT, Value.AT_LIMIT);
-    private static final ServiceStep OTHER_PUT = command(OTHER_CLIENT, Operation.PUT, Value.UNIQUE);
+    static final ServiceStep APPEND = command(CLIENT, Operation.APPEND, Value.UNIQUE);
+    static final ServiceStep DELETE = command(CLIENT, Operation.DELETE, Value.EMPTY);
+    static final ServiceStep PUT = command(CLIENT, Operation.PUT, Value.UNIQUE);
+    static final ServiceStep FILL = command(CLIENT, Operation.PUT, Value.AT_LIMIT);
+    static final ServiceStep OTHER_PUT = command(OTHER_CLIENT, Operation.PUT, Value.UNIQUE);
     private static final ServiceStep REJECTED = command(OTHER_CLIENT, Operation.PUT, Value.ABOVE_RAFT_LIMIT);
-    private static final ServiceStep DUPLICATE = new Repeat(LEADER, CLIENT, /* back= */ 0);
-    private static final ServiceStep OLDER = new Repeat(LEADER, CLIENT, /* back= */ 1);
-    private static final ServiceStep INTERNAL = new InternalCommand(LEADER, appendTo(KEY.which()));
+    static final ServiceStep DUPLICATE = new Repeat(LEADER, CLIENT, /* back= */ 0);
+    static final ServiceStep OLDER = new Repeat(LEADER, CLIENT, /* back= */ 1);
+    static final ServiceStep INTERNAL = new InternalCommand(LEADER, appendTo(KEY.which()));
     private static final ServiceStep CLOSE = change(Change.CLOSE);
     private static final ServiceStep OPEN = change(Change.OPEN);
-    private static final ServiceStep GET = new Read(LEADER, READER, KEY);
+    static final ServiceStep GET = new Read(LEADER, READER, KEY);
 
-    private static final ServiceStep COMMIT = new Commit(ALL_ENTRIES, ALL_ENTRIES);
-    private static final ServiceStep COMMIT_ONLY = new Commit(ALL_ENTRIES, /* entriesToApply= */ 0);
-    private static final ServiceStep CONFIRM = new ConfirmReads();
-    private static final ServiceStep TIMEOUT = new Wait(6_100);
-    private static final ServiceStep ELECT_N1 = new Elect(Optional.of(N1));
-    private static final ServiceStep ELECT_N2 = new Elect(Optional.of(N2));
-    private static final ServiceStep RESTART = new Restart(N1, /* isFlushed= */ true, /* survivalPermille= */ 0);
-    private static final ServiceStep N2_APPLIES = new Apply(N2, ALL_ENTRIES);
-    private static final ServiceStep BY_LOG = new Apply(N1, ALL_ENTRIES);
-    private static final ServiceStep BY_SNAPSHOT = new InstallSnapshot(N1, /* reusesEarlierSnapshot= */ false);
+    static final ServiceStep COMMIT = new Commit(ALL_ENTRIES, ALL_ENTRIES);
+    static final ServiceStep COMMIT_ONLY = new Commit(ALL_ENTRIES, /* entriesToApply= */ 0);
+    static final ServiceStep CONFIRM = new ConfirmReads();
+    static final ServiceStep TIMEOUT = new Wait(6_100);
+    static final ServiceStep ELECT_N1 = new Elect(Optional.of(N1));
+    static final ServiceStep ELECT_N2 = new Elect(Optional.of(N2));
+    static final ServiceStep RESTART = new Restart(N1, /* isFlushed= */ true, /* survivalPermille= */ 0);
+    static final ServiceStep N2_APPLIES = new Apply(N2, ALL_ENTRIES);
+    static final ServiceStep BY_LOG = new Apply(N1, ALL_ENTRIES);
+    static final ServiceStep BY_SNAPSHOT = new InstallSnapshot(N1, /* reusesEarlierSnapshot= */ false);
     private static final List<ServiceStep> FINISH = List.of(COMMIT, CONFIRM);
 
     private static final Map<ServiceTestProfile, List<List<ServiceStep>>> CASES =
@@ -141,7 +141,7 @@ public final class ServiceCases {
         return eachCommitted(List.of(FILL, command(CLIENT, Operation.GET, Value.EMPTY), DUPLICATE));
     }
 
-    private static List<ServiceStep> eachCommitted(List<ServiceStep> requests) {
+    static List<ServiceStep> eachCommitted(List<ServiceStep> requests) {
         return requests.stream().flatMap(request -> Stream.of(request, COMMIT)).toList();
     }
 
@@ -279,7 +279,7 @@ public final class ServiceCases {
                 new ServiceStep.ManyCommands(70, /* areCommitted= */ false), new Traffic(List.of(new Commit(1, 1))));
     }
 
-    private static ServiceStep command(Pick client, Operation operation, Value value) {
+    static ServiceStep command(Pick client, Operation operation, Value value) {
         return new Command(LEADER, client, /* increment= */ 1, new Write(operation, KEY, value), /* followUps= */ 0);
     }
 
@@ -292,7 +292,7 @@ public final class ServiceCases {
     }
 
     /** A change of the first scope. Its sessions are copied to the second. */
-    private static ServiceStep change(Change change) {
+    static ServiceStep change(Change change) {
         return new ServiceStep.ChangeScope(LEADER, change, SCOPE, SCOPE.plus(change == Change.COPY_SESSIONS ? 1 : 0));
     }
 }

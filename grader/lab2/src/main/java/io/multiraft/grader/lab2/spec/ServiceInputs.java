@@ -51,6 +51,25 @@ public final class ServiceInputs {
         return withStates(stage, situation, ServiceCases.ofTask(stage), code, seed);
     }
 
+    /** The {@link ServiceRuleCases} of that task, with plain keys and ids and with those that are easily confused. */
+    public static List<RandomSteps<?>> ofRules(ServiceStage stage, Implementations code, long seed) {
+        List<RandomSteps<?>> inputs = new ArrayList<>();
+        for (boolean isPlain : List.of(true, false)) {
+            for (List<ServiceStep> steps : ServiceRuleCases.of(stage)) {
+                Situation situation = ServiceCases.SITUATION
+                        .with(KvDimensions.SCOPES, changesScopes(steps))
+                        .with(ServiceSituation.PLAIN_KEYS, isPlain)
+                        .with(ServiceSituation.PLAIN_IDS, isPlain);
+                inputs.add(withStates(stage, stage.restrict(situation), steps, code, seed));
+            }
+        }
+        return inputs;
+    }
+
+    private static boolean changesScopes(List<ServiceStep> steps) {
+        return steps.stream().anyMatch(ServiceStep.ChangeScope.class::isInstance);
+    }
+
     /** Cases in which a session stores a reply with a length at which a varint or a byte rolls over. */
     public static List<RandomSteps<?>> withLongReplies(Implementations code, long seed) {
         return Stream.of(125, 126, 253, 256, 16_384, 65_536)
@@ -107,8 +126,7 @@ public final class ServiceInputs {
             List<ServiceStep> steps,
             Implementations code,
             long seed) {
-        Situation plain = ServiceCases.SITUATION.with(
-                KvDimensions.SCOPES, steps.stream().anyMatch(ServiceStep.ChangeScope.class::isInstance));
+        Situation plain = ServiceCases.SITUATION.with(KvDimensions.SCOPES, changesScopes(steps));
         Situation situation = stage.map(each -> each.restrict(plain)).orElse(plain);
         // A check of the state calls the store, and so could refresh what it has cached between two equal requests.
         // The cases with InstallAndApply end with that step, so only this check can find their bugs.

@@ -97,6 +97,10 @@ sealed interface ServiceStep {
     enum Value {
         /** A short value that no other command has. */
         UNIQUE,
+
+        /** A short value that is the same in all commands. */
+        COMMON,
+
         EMPTY,
         /** One byte less than the longest value. */
         BELOW_LIMIT,

@@ -22,16 +22,16 @@ final class Lab2ModelBasedTaskTests {
 
     @Graded(step = "2A", points = 1, rules = "2A.3 2A.4", runs = 2)
     void commandsThatRaftRejectsCompleteImmediately(KvTrial trial) {
-        trial.runEvents(ServiceStage.PROPOSALS);
+        trial.runEvents(ServiceStage.PROPOSALS, /* runs= */ 2);
     }
 
     @Graded(step = "2A", points = 1, rules = "2A.1", runs = 10)
     void eachPendingRequestTimesOut(KvTrial trial) {
-        trial.runEvents(ServiceStage.PENDING);
+        trial.runEvents(ServiceStage.PENDING, /* runs= */ 10);
     }
 
     @Graded(step = "2A", points = 1, rules = "2A.7 2A.8", runs = 2)
     void everyCommittedCommandIsExecuted(KvTrial trial) {
-        trial.runEvents(ServiceStage.EXECUTION);
+        trial.runEvents(ServiceStage.EXECUTION, /* runs= */ 2);
     }
 }

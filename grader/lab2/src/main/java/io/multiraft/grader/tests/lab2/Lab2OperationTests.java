@@ -220,25 +220,36 @@ final class Lab2OperationTests {
             KvCluster cluster = trial.cluster(size);
             cluster.run(Duration.ofSeconds(1));
             StoreClient client = cluster.nonRetryingClient();
-            client.put("k", "0");
-            Duration begin = cluster.now();
-            long requestsBefore = cluster.requestsSent();
-            for (int i = 0; i < 100; i++) {
-                client.put("k", "value " + i);
+            expectQuickCommands(cluster, client);
+            if (size > 1) {
+                cluster.silenceEachFollower(() -> client.put("k", "0"));
+                expectQuickCommands(cluster, client);
+                cluster.replaceLeader();
+                expectQuickCommands(cluster, client);
             }
-            long millis = cluster.now().minus(begin).toMillis() / 100;
-            cluster.require(
-                    COMMAND_TIME.admits("lab2.cost.command-time", millis * 1_000),
-                    RPC_BUDGET,
-                    size == 1
-                            ? Text.of("kv-tests.slow-put-alone", millis, COMMAND_TIME.amount())
-                            : Text.of("kv-tests.slow-put", size, millis, COMMAND_TIME.amount()));
-            long requestsPerPut = (cluster.requestsSent() - requestsBefore) / 100;
-            cluster.require(
-                    REQUESTS_PER_COMMAND.admits("lab2.cost.command-requests", requestsPerPut),
-                    RPC_BUDGET,
-                    Text.of("kv-tests.too-many-requests-for-puts", size, REQUESTS_PER_COMMAND.value(), requestsPerPut));
         }
+    }
+
+    private static void expectQuickCommands(KvCluster cluster, StoreClient client) {
+        int size = cluster.size();
+        client.put("k", "0");
+        Duration begin = cluster.now();
+        long requestsBefore = cluster.requestsSent();
+        for (int i = 0; i < 100; i++) {
+            client.put("k", "value " + i);
+        }
+        long millis = cluster.now().minus(begin).toMillis() / 100;
+        cluster.require(
+                COMMAND_TIME.admits("lab2.cost.command-time", millis * 1_000),
+                RPC_BUDGET,
+                size == 1
+                        ? Text.of("kv-tests.slow-put-alone", millis, COMMAND_TIME.amount())
+                        : Text.of("kv-tests.slow-put", size, millis, COMMAND_TIME.amount()));
+        long requestsPerPut = (cluster.requestsSent() - requestsBefore) / 100;
+        cluster.require(
+                REQUESTS_PER_COMMAND.admits("lab2.cost.command-requests", requestsPerPut),
+                RPC_BUDGET,
+                Text.of("kv-tests.too-many-requests-for-puts", size, REQUESTS_PER_COMMAND.value(), requestsPerPut));
     }
 
     @Graded(step = "2A", points = 2, runs = 10)
@@ -275,7 +286,7 @@ final class Lab2OperationTests {
 
     @Graded(step = "2A", points = 2, rules = "2A.2 2A.5", runs = 20)
     void aDeposedLeaderRepliesToPendingRequestsSoonAndWithAnError(KvTrial trial) {
-        trial.runEvents(ServiceStage.OUTCOMES);
+        trial.runEvents(ServiceStage.OUTCOMES, /* runs= */ 20);
 
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.nonRetryingClient();

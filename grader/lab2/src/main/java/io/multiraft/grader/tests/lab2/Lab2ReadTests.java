@@ -373,6 +373,14 @@ final class Lab2ReadTests {
     void readsWriteNothingToTheLogAndWaitForNoTimer(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.nonRetryingClient();
+        expectCheapReads(cluster, client);
+        cluster.silenceEachFollower(() -> client.put("k", "0"));
+        expectCheapReads(cluster, client);
+        cluster.replaceLeader();
+        expectCheapReads(cluster, client);
+    }
+
+    private static void expectCheapReads(KvCluster cluster, StoreClient client) {
         int leader = cluster.awaitLeader();
         client.put("k", "1");
         client.get("k");

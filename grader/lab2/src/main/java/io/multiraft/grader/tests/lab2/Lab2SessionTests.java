@@ -85,7 +85,7 @@ final class Lab2SessionTests {
 
     @Graded(step = "2B", points = 2, rules = "2B.1 2B.3", runs = 5)
     void aDuplicateCommandGetsTheSameReplyAndIsNotExecutedAgain(KvTrial trial) {
-        trial.runEvents(ServiceStage.DUPLICATES);
+        trial.runEvents(ServiceStage.DUPLICATES, /* runs= */ 5);
 
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -150,6 +150,7 @@ final class Lab2SessionTests {
 
     @Graded(step = "2B", points = 2, rules = "2B.2", runs = 10)
     void aCommandThatIsInTheLogTwiceTakesEffectOnce(KvTrial trial) {
+        trial.runEvents(ServiceStage.DUPLICATES, /* runs= */ 10);
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
         GraderClient<KvRequest> client = cluster.graderClient(23);
@@ -196,6 +197,7 @@ final class Lab2SessionTests {
 
     @Graded(step = "2B", points = 2, rules = "2B.1", runs = 5)
     void aCommandWithALowerSequenceNumberThanTheLastOneIsNotExecuted(KvTrial trial) {
+        trial.runEvents(ServiceStage.DUPLICATES, /* runs= */ 5);
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
         GraderClient<KvRequest> client = cluster.graderClient(27);
@@ -294,7 +296,7 @@ final class Lab2SessionTests {
 
     @Graded(step = "2B", points = 1, rules = "2B.7 2B.8 2B.9 2B.10 2B.11", runs = 2)
     void sessionsHaveScopesAndCanBeCopiedAndDropped(KvTrial trial) {
-        trial.runEvents(ServiceStage.SCOPES);
+        trial.runEvents(ServiceStage.SCOPES, /* runs= */ 2);
         trial.runLongReplies();
     }
 

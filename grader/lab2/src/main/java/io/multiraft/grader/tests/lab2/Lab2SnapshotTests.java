@@ -49,7 +49,7 @@ final class Lab2SnapshotTests {
 
     @Graded(step = "2C", points = 3, rules = "2C.1", runs = 10)
     void aRestartLosesNoCommandAndRepeatsNone(KvTrial trial) {
-        trial.runEvents(ServiceStage.RESTARTS);
+        trial.runEvents(ServiceStage.RESTARTS, /* runs= */ 10);
 
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.client();
@@ -87,6 +87,8 @@ final class Lab2SnapshotTests {
 
     @Graded(step = "2C", points = 2, rules = "2C.5", runs = 10)
     void sessionsSurviveRestartsAndSnapshots(KvTrial trial) {
+        trial.runEvents(ServiceStage.RESTARTS, /* runs= */ 10);
+        trial.runEvents(ServiceStage.SNAPSHOTS, /* runs= */ 10);
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
         StoreClient reader = cluster.retryingClient();
@@ -126,19 +128,32 @@ final class Lab2SnapshotTests {
     void theLogStaysShortOnEveryServer(KvTrial trial) {
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
-        for (int i = 0; i < 300; i++) {
-            client.put("k" + i % 5, "value " + i);
-            if (i % 20 == 19) {
-                cluster.awaitAllCaughtUp();
-                expectShortLogs(cluster, SHORT_LOG);
-            }
-        }
+        expectLogsStayShort(cluster, client);
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.dataBytes(node);
             cluster.require(
                     STATE_BYTES.admits("lab2.cost.five-keys", bytes),
                     SIZE_BUDGET,
                     Text.of("kv-tests.state-too-large", address(node), bytes, STATE_BYTES.value()));
+        }
+        // one server continues after a snapshot, and another after a restart
+        int laggingServer = cluster.nodeAfter(cluster.awaitLeader());
+        cluster.isolate(laggingServer);
+        fillLog(cluster, client, laggingServer);
+        cluster.rejoin(laggingServer);
+        cluster.awaitAllCaughtUp();
+        cluster.crash(cluster.nodeAfter(laggingServer));
+        cluster.restartAll();
+        expectLogsStayShort(cluster, client);
+    }
+
+    private static void expectLogsStayShort(KvCluster cluster, StoreClient client) {
+        for (int i = 0; i < 300; i++) {
+            client.put("k" + i % 5, "value " + i);
+            if (i % 20 == 19) {
+                cluster.awaitAllCaughtUp();
+                expectShortLogs(cluster, SHORT_LOG);
+            }
         }
     }
 
@@ -201,7 +216,7 @@ final class Lab2SnapshotTests {
 
     @Graded(step = "2C", points = 1, rules = "2C.6", runs = 10)
     void aSnapshotReplacesTheWholeState(KvTrial trial) {
-        trial.runEvents(ServiceStage.SNAPSHOTS);
+        trial.runEvents(ServiceStage.SNAPSHOTS, /* runs= */ 10);
 
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
