@@ -24,6 +24,7 @@ import io.multiraft.grader.lab3.campaign.ConfigCommandGenerator;
 import io.multiraft.grader.lab3.campaign.ConfigDimensions;
 import io.multiraft.grader.lab3.harness.MeasuredState;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.Pick;
@@ -50,6 +51,8 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
             PlainValues.lowest(ConfigDimensions.GID_BASE).called(PlainValues.SMALL_NUMBERS),
             PlainValues.of(ConfigDimensions.ADDRESSES, ConfigDimensions.Addresses.PLAIN)
                     .called("spec.plain-addresses"));
+
+    private static final int RUNS_FOR_ALL_CASES = 16;
 
     /** A command of the log, and the reply of the first server that has executed it. */
     private record ExecutedCommand(ConfigCommand command, ConfigReply reply) {}
@@ -123,23 +126,37 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
                 situation.get(ConfigDimensions.ADDRESSES));
     }
 
-    /** Random steps of {@code profile}, generated from the seed of {@code trial}. */
-    static RandomSteps<ConfigStep> random(ConfigTrial trial, ConfigTestProfile profile) {
-        return random(trial, profile, ConfigStage.RESTARTS);
+    /** Executes random steps of {@code profile}, generated from the seed of {@code trial}, and a share of its cases. */
+    static void run(ConfigTrial trial, ConfigTestProfile profile) {
+        run(trial, profile, ConfigStage.RESTARTS);
     }
 
     /** The same, restricted to what a server can handle at {@code stage}. */
-    static RandomSteps<ConfigStep> random(ConfigTrial trial, ConfigStage stage) {
-        return random(trial, stage.profile(), stage);
+    static void run(ConfigTrial trial, ConfigStage stage) {
+        run(trial, stage.profile(), stage);
     }
 
-    private static RandomSteps<ConfigStep> random(ConfigTrial trial, ConfigTestProfile profile, ConfigStage stage) {
+    private static void run(ConfigTrial trial, ConfigTestProfile profile, ConfigStage stage) {
         Situation situation = ConfigDimensions.OF_APPLICATION.draw(trial.seed());
-        return new RandomSteps<>(
+        trial.runRandomEvents(new RandomSteps<>(
                 profile.drawSteps(situation, trial.seed()),
                 situation,
                 PLAIN_VALUES,
-                plainer -> new ConfigModelTest(trial, profile, stage, plainer));
+                plainer -> new ConfigModelTest(trial, profile, stage, plainer)));
+        runCases(trial, profile, stage, RUNS_FOR_ALL_CASES);
+    }
+
+    /** Executes only the cases of {@code profile}, which so many {@code runs} share. */
+    static void runCases(ConfigTrial trial, ConfigTestProfile profile, int runs) {
+        runCases(trial, profile, ConfigStage.RESTARTS, runs);
+    }
+
+    private static void runCases(ConfigTrial trial, ConfigTestProfile profile, ConfigStage stage, int runs) {
+        Situation situation =
+                ConfigDimensions.OF_APPLICATION.draw(trial.seed()).with(ConfigDimensions.BUCKETS, ConfigCases.BUCKETS);
+        Cases.ofRun(ConfigCases.of(profile), runs, trial.seed())
+                .map(steps -> new RandomSteps<>(steps, () -> new ConfigModelTest(trial, profile, stage, situation)))
+                .forEach(trial::runRandomEvents);
     }
 
     @Override
@@ -179,6 +196,8 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
                 boolean isEmpty = command.getCommandCase() == ConfigCommand.CommandCase.COMMAND_NOT_SET;
                 change(command, change.hasOtherBucketCount() && !isEmpty ? otherBucketCount() : nBuckets);
             }
+            case ConfigStep.Given given ->
+                change(given.command(), given.hasOtherBucketCount() ? otherBucketCount() : nBuckets);
             case ConfigStep.JoinOrLeave change -> {
                 Config earlier = versions.get((int) Math.max(0, latest - change.back()));
                 change(generator.joinOrLeave(config, earlier, change.random().get()), nBuckets);

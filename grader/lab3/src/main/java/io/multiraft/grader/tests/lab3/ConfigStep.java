@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
+import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.Plain;
@@ -16,6 +17,9 @@ sealed interface ConfigStep {
      * @param hasOtherBucketCount whether it was received by a server with another number of buckets
      */
     record Change(Supplier<SimRandom> random, boolean hasOtherBucketCount) implements ConfigStep {}
+
+    /** n1 executes this command, which may be invalid. */
+    record Given(ConfigCommand command, boolean hasOtherBucketCount) implements ConfigStep {}
 
     /** n1 executes a Join or Leave that is usually valid. It may undo changes of the last {@code back} versions. */
     record JoinOrLeave(Supplier<SimRandom> random, int back) implements ConfigStep {}

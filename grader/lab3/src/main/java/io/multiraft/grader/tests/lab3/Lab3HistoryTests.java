@@ -194,6 +194,7 @@ final class Lab3HistoryTests {
         expectAllVersions(created, server.restartedWith(30), Text.of("config.restarted-server"));
         ApplicationUnderTest laggingServer = ApplicationUnderTest.withEmptyState(trial, 30);
         laggingServer.change(ConfigCommands.join(groups(1, 2, 3)));
+        checkVersionsAfterFirst(trial, laggingServer.restartedWith(30)); // a restart must not make commands costly
         laggingServer.installSnapshotOf(server);
         expectAllVersions(created, laggingServer, Text.of("config.server-with-snapshot"));
         checkHighVersionNumbers(trial, original -> original.restartedWith(1), Text.of("config.restarted-server"));
@@ -203,6 +204,10 @@ final class Lab3HistoryTests {
     /** Creates and queries many versions on a new {@code server} with 30 buckets, and returns them. */
     static List<Config> checkThousandVersions(ConfigTrial trial, ApplicationUnderTest server) {
         server.change(ConfigCommands.join(groups(1, 2, 3)));
+        return checkVersionsAfterFirst(trial, server);
+    }
+
+    private static List<Config> checkVersionsAfterFirst(ConfigTrial trial, ApplicationUnderTest server) {
         List<Config> created = new ArrayList<>(List.of(Config.initial(30), server.latest()));
         SimRandom random = trial.random();
         long versionBytes = 0;
@@ -296,7 +301,7 @@ final class Lab3HistoryTests {
         for (ConfigCommand first : List.of(ConfigCommands.join(groups(1, 2)), ConfigCommands.leave(List.of(4L)))) {
             checkFirstCommand(trial, first, count, other);
         }
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigTestProfile.BUCKET_COUNTS));
+        ConfigModelTest.run(trial, ConfigTestProfile.BUCKET_COUNTS);
     }
 
     private static void checkFirstCommand(ConfigTrial trial, ConfigCommand first, int count, int other) {

@@ -17,11 +17,11 @@ final class Lab3ModelBasedTests {
             runs = 300,
             hasRandomRuns = true)
     void eachCommandHasTheRightEffectAndReplyInEveryOrder(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigTestProfile.COMMANDS));
+        ConfigModelTest.run(trial, ConfigTestProfile.COMMANDS);
     }
 
     @Graded(step = "3C", points = 2, rules = "3C.1 3C.2", runs = 300, hasRandomRuns = true)
     void allVersionsAreRightAfterEveryOrderOfCommandsRestartsAndSnapshots(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigTestProfile.HISTORY));
+        ConfigModelTest.run(trial, ConfigTestProfile.HISTORY);
     }
 }

@@ -3,6 +3,7 @@ package io.multiraft.grader.tests.lab3;
 
 import static io.multiraft.grader.lab3.campaign.ConfigCommandGenerator.join;
 import static io.multiraft.grader.tests.ConfigCluster.groups;
+import static io.multiraft.grader.tests.lab3.ConfigCases.group;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
@@ -29,7 +30,6 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,25 +132,8 @@ final class Lab3ServiceTests {
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
         client.change(ConfigCommands.join(groups(1, 2)));
-        Map<String, ConfigCommand> invalidCommands = new LinkedHashMap<>();
-        invalidCommands.put("joined-group", ConfigCommands.join(groups(2)));
-        invalidCommands.put("new-and-joined-group", ConfigCommands.join(groups(3, 1)));
-        invalidCommands.put("join-gid-0", ConfigCommands.join(groups(0)));
-        invalidCommands.put("negative-gid", ConfigCommands.join(groups(-5)));
-        invalidCommands.put("empty-join", ConfigCommands.join(Map.of()));
-        invalidCommands.put("no-servers", ConfigCommands.join(Map.of(3L, List.of())));
-        invalidCommands.put(
-                "same-address-twice", ConfigCommands.join(Map.of(3L, List.of(new Address("x:1"), new Address("x:1")))));
-        invalidCommands.put("empty-address", join(group(3, "x:1", "")));
-        invalidCommands.put("blank-address", join(group(3, "x:1", " ")));
-        invalidCommands.put("unicode-space", join(group(3, "\u2003")));
-        invalidCommands.put("long-address", join(group(3, "x".repeat(Config.MAX_ADDRESS_LENGTH + 1))));
-        invalidCommands.put("join-twice", join(group(3, "x:1"), group(3, "y:1")));
-        invalidCommands.put("shared-address", join(group(3, "x:1"), group(4, "y:1", "x:1")));
-        invalidCommands.put(
-                "used-address", join(group(3, "x:1", groups(1).get(1L).get(1).text())));
-        invalidCommands.put("partly-invalid-join", join(group(3, "x:1"), group(0, "y:1")));
-        invalidCommands.putAll(invalidLeavesAndMoves());
+        Map<String, ConfigCommand> invalidCommands = ConfigCases.invalidJoins();
+        invalidCommands.putAll(ConfigCases.invalidLeavesAndMoves());
         invalidCommands.put("no-operation", ConfigCommand.getDefaultInstance());
         checkRefused(invalidCommands, cluster, client);
         client.change(ConfigCommands.leave(List.of(1L)));
@@ -158,6 +141,7 @@ final class Lab3ServiceTests {
         cluster.checkHistory(client);
         cluster.awaitAllCaughtUp();
         checkInvalidBytesAndOversizedConfigsAreRefused(cluster, ApplicationUnderTest.withEmptyState(trial, 10));
+        ConfigModelTest.runCases(trial, ConfigTestProfile.COMMANDS, /* runs= */ 3);
     }
 
     @Graded(step = "3B", points = 0, rules = "3B.10 3B.11")
@@ -165,22 +149,7 @@ final class Lab3ServiceTests {
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
         client.change(ConfigCommands.join(groups(1, 2)));
-        checkRefused(invalidLeavesAndMoves(), cluster, client);
-    }
-
-    /** By the name of their flaw, for a configuration with ten buckets and the groups 1 and 2. */
-    private static Map<String, ConfigCommand> invalidLeavesAndMoves() {
-        Map<String, ConfigCommand> invalidCommands = new LinkedHashMap<>();
-        invalidCommands.put("leave-twice", ConfigCommands.leave(List.of(1L, 1L)));
-        invalidCommands.put("leave-gid-0", ConfigCommands.leave(List.of(0L)));
-        invalidCommands.put("leave-unknown-group", ConfigCommands.leave(List.of(3L)));
-        invalidCommands.put("partly-invalid-leave", ConfigCommands.leave(List.of(1L, 3L)));
-        invalidCommands.put("empty-leave", ConfigCommands.leave(List.of()));
-        invalidCommands.put("move-to-unknown-group", ConfigCommands.move(0, 3));
-        invalidCommands.put("move-to-gid-0", ConfigCommands.move(0, 0));
-        invalidCommands.put("bucket-too-high", ConfigCommands.move(10, 1));
-        invalidCommands.put("negative-bucket", ConfigCommands.move(-1, 1));
-        return invalidCommands;
+        checkRefused(ConfigCases.invalidLeavesAndMoves(), cluster, client);
     }
 
     private static void checkRefused(
@@ -301,13 +270,6 @@ final class Lab3ServiceTests {
                 .build();
     }
 
-    private static Group group(long gid, String... addresses) {
-        return Group.newBuilder()
-                .setGid(gid)
-                .addAllAddresses(List.of(addresses))
-                .build();
-    }
-
     @Graded(step = "3B", points = 4, rules = "3B.12", runs = 5)
     void aRetriedCommandCreatesNoOtherVersion(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(3, 10);
@@ -335,6 +297,7 @@ final class Lab3ServiceTests {
                     latest == version, Property.EXACTLY_ONCE, Text.of("config.retry-created-version", version, latest));
         }
         checkRefusalIsFinal(cluster, client, retryingClient, sequence + 1);
+        ConfigModelTest.runCases(trial, ConfigTestProfile.COMMANDS, /* runs= */ 5); // each reply must be recorded
     }
 
     /** A client relies on a refusal being final, so a late copy of a refused command must be refused, too. */

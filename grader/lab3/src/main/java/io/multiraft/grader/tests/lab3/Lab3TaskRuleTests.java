@@ -11,13 +11,13 @@ final class Lab3TaskRuleTests {
     @Order(101)
     @Graded(step = "3B", points = 0, rules = "3B.6 3B.7", runs = 64)
     void eachQueryOfANewServerHasTheRightReply(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.QUERIES));
+        ConfigModelTest.run(trial, ConfigStage.QUERIES);
     }
 
     @Order(102)
     @Graded(step = "3B", points = 0, rules = "3B.1 3B.2 3B.3 3B.4 3B.5", runs = 256)
     void eachValidJoinAndMoveHasTheRightEffect(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.JOIN_AND_MOVE));
+        ConfigModelTest.run(trial, ConfigStage.JOIN_AND_MOVE);
     }
 
     @Order(103)
@@ -30,25 +30,25 @@ final class Lab3TaskRuleTests {
     @Order(104)
     @Graded(step = "3B", points = 0, rules = "3B.8 3B.9", runs = 256)
     void eachValidLeaveHasTheRightEffect(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.LEAVE));
+        ConfigModelTest.run(trial, ConfigStage.LEAVE);
     }
 
     @Order(105)
     @Graded(step = "3B", points = 0, rules = "3B.10 3B.11 3B.12", runs = 256)
     void exactlyTheInvalidLeavesAndMovesAreRefused(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.INVALID_LEAVE_AND_MOVE));
+        ConfigModelTest.run(trial, ConfigStage.INVALID_LEAVE_AND_MOVE);
     }
 
     @Order(106)
     @Graded(step = "3B", points = 0, rules = "3B.10 3B.11 3B.12", runs = 256)
     void exactlyTheInvalidJoinsAreRefused(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.INVALID_JOIN));
+        ConfigModelTest.run(trial, ConfigStage.INVALID_JOIN);
     }
 
     @Order(107)
     @Graded(step = "3C", points = 0, rules = "3C.1", runs = 64)
     void noCommandChangesAnOlderVersion(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.OLDER_VERSIONS));
+        ConfigModelTest.run(trial, ConfigStage.OLDER_VERSIONS);
     }
 
     @Order(108)
@@ -61,6 +61,6 @@ final class Lab3TaskRuleTests {
     @Order(109)
     @Graded(step = "3C", points = 0, rules = "3C.1 3C.2", runs = 64)
     void aServerReloadsItsStateAfterEachRestartAndSnapshot(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.RESTARTS));
+        ConfigModelTest.run(trial, ConfigStage.RESTARTS);
     }
 }
