@@ -111,7 +111,17 @@ public final class ShardTrial extends Trial {
         executeAll(ShardStageInputs.of(stage, implementations(), seed()));
     }
 
-    /** The same for the client. */
+    /** Checks that a chunk changes nothing if it arrives again. So many {@code runs} share the cases. */
+    public void checkRepeatedChunks(int runs) {
+        executeShare(ShardStageInputs.withRepeatedChunks(implementations(), seed()), runs);
+    }
+
+    /** Checks that a Delete removes nothing if it arrives again. So many {@code runs} share the cases. */
+    public void checkRepeatedDeletes(int runs) {
+        executeShare(ShardStageInputs.withRepeatedDeletes(implementations(), seed()), runs);
+    }
+
+    /** Like {@link #checkRules(ShardStage)}, for the client. */
     public void checkRules(ClientStage stage) {
         executeAll(clientInputs().of(stage));
     }

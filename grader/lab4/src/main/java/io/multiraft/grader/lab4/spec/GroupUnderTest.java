@@ -72,7 +72,7 @@ final class GroupUnderTest {
                                 serviceOptions.requestTimeout(),
                                 saved.getLast().image(),
                                 saved.getLast().appliedIndex(),
-                                readsUseLog,
+                                () -> readsUseLog,
                                 GroupUnderTest.this::mostAdvanced);
                         return changes.observe(replica);
                     },
@@ -147,7 +147,7 @@ final class GroupUnderTest {
     private final Simulation simulation;
     private final Implementations implementations;
     private final ShardOptions options;
-    private final boolean readsUseLog;
+    private boolean readsUseLog;
     private final Function<String, Collection<String>> keysOfSameBucket;
     private final ScriptedLog log;
     private final List<Server> servers;
@@ -253,6 +253,10 @@ final class GroupUnderTest {
     void delayCommits(boolean delayed) {
         commitsDelayed = delayed;
         replicateSoon();
+    }
+
+    void sendReadsThroughLog() {
+        readsUseLog = true;
     }
 
     boolean areCommitsDelayed() {

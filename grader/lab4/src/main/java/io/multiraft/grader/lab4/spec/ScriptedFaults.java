@@ -45,6 +45,7 @@ record ScriptedFaults(ShardModelTest test, GroupUnderTest group, ScriptedNeighbo
         if (mayPull) {
             awaitPoll();
             neighbours.groups().forEach(neighbour -> neighbours.replyToOutdatedPulls(neighbour, server));
+            neighbours.pushes().repeatAll(neighbours.groups());
         }
         test.record(Text.of("shard-spec.catches-up", server));
         group.setLagging(server, false);
@@ -94,6 +95,11 @@ record ScriptedFaults(ShardModelTest test, GroupUnderTest group, ScriptedNeighbo
         test.record(Text.of("shard-spec.restart", Text.list(servers), servers.size()));
         restarted.forEach(server -> group.restart(server, step.reappliedEntries()));
         test.run(MILLI);
+    }
+
+    void sendReadsThroughLog() {
+        test.record(Text.of("shard-spec.reads-use-log"));
+        group.sendReadsThroughLog();
     }
 
     void crashConfigServer() {

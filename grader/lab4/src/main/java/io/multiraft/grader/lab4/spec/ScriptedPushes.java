@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The neighbours' part of a handover with Push requests. A group needs only one of Pull and Push. So the neighbours
@@ -185,6 +186,10 @@ final class ScriptedPushes {
                     .forEach(neighbour -> send(neighbour, request));
             test.run(2 * MILLI);
         }
+    }
+
+    void repeatAll(List<NeighbourGroup> neighbours) {
+        IntStream.range(0, sentRequests.size()).forEach(position -> repeat(new Pick(position), neighbours));
     }
 
     private void send(NeighbourGroup neighbour, PushRequest request) {

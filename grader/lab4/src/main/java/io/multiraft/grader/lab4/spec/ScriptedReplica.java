@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -72,7 +73,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
     private final Application<C> application;
     private final ChangeRecorder changes;
     private final Duration requestTimeout;
-    private final boolean readsUseLog;
+    private final BooleanSupplier readsUseLog;
     private final Supplier<ScriptedReplica<?>> snapshotSource;
 
     private NodeContext context;
@@ -114,7 +115,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
             Duration requestTimeout,
             MemoryStorage.Image image,
             long appliedIndex,
-            boolean readsUseLog,
+            BooleanSupplier readsUseLog,
             Supplier<ScriptedReplica<?>> snapshotSource) {
         this.log = log;
         this.application = changes.observe(application);
@@ -253,7 +254,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
     @Override
     public void read(ClientRequest request, Consumer<Outcome> onOutcome) {
         lastRead = Optional.of(request);
-        if (readsUseLog || role != Role.LEADER) {
+        if (readsUseLog.getAsBoolean() || role != Role.LEADER) {
             submit(request, onOutcome);
             return;
         }

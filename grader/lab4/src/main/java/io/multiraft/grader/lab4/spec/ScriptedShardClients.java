@@ -96,6 +96,14 @@ final class ScriptedShardClients {
         return command;
     }
 
+    void sendEqualCommand() {
+        BucketCommand model = clients.get(0).last;
+        if (model != null) {
+            send(newCommand(clients.get(1), model.operation(), model.key(), model.value()), group.leader());
+            test.run(3 * MILLI);
+        }
+    }
+
     private Server receiver(Optional<Pick> server) {
         return server.map(pick -> pick.from(group.servers())).orElseGet(group::leader);
     }

@@ -438,7 +438,7 @@ final class ShardCommandJudge {
                                 Text.join("text.join.or", values),
                                 bucket)
                         .breaking(
-                                isStale(get, found, bucket, arrival)
+                                isStale(get, found, bucket, arrival) && !transfers.hasReceivedSurplusChunk(bucket)
                                         ? new String[] {"4A.4"}
                                         : rulesOfContent(
                                                 lastServing(bucket),

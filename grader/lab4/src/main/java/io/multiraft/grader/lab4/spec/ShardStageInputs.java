@@ -46,12 +46,15 @@ import static io.multiraft.grader.lab4.spec.SimpleShardStep.NEIGHBOUR_JOINS;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.PUSH_EARLY;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.READ_UNCONFIRMED;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.REPEAT_DELETE;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.SEND_EQUAL_COMMAND;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.SEND_READS_THROUGH_LOG;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.SETTLE;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.STALL_COMMITS;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.TOGGLE_COMMITS;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.USE_BUCKETS;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.WRITE_ALL_KEYS;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab4.campaign.ShardDimensions;
 import io.multiraft.grader.lab4.campaign.ShardDimensions.KeyShape;
@@ -90,17 +93,17 @@ public final class ShardStageInputs {
     static final Situation USUAL = ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 5);
 
     /** The second server begins to lag, or catches up with a snapshot. */
-    private static final ShardStep TOGGLE_LAG = new ToggleLag(new Pick(1), true);
+    static final ShardStep TOGGLE_LAG = new ToggleLag(new Pick(1), true);
 
     private static final ShardStep NEIGHBOUR_ADOPTS = neighbourAppends(0);
     private static final ShardStep PULL = new Pull(GROUP_2, Pick.FIRST, 1);
-    private static final ShardStep ONE_CHUNK = new ShardStep.ReplyToAll(Optional.empty(), 1, Answer.chunksOf(1));
-    private static final ShardStep LATE_REPLY =
+    static final ShardStep ONE_CHUNK = new ShardStep.ReplyToAll(Optional.empty(), 1, Answer.chunksOf(1));
+    static final ShardStep LATE_REPLY =
             new ShardStep.Reply(GROUP_2, QueuePosition.OLDEST, Answer.chunksOf(100), /* isLate= */ true);
-    private static final ShardStep DELIVER_LATE_REPLY = new ShardStep.DeliverLateReply(Pick.FIRST);
+    static final ShardStep DELIVER_LATE_REPLY = new ShardStep.DeliverLateReply(Pick.FIRST);
 
     /** The neighbours leave, and the group receives all of their buckets. */
-    private static final ShardStep GAIN_ALL = steps(new KeepOnly(1), SETTLE);
+    static final ShardStep GAIN_ALL = steps(new KeepOnly(1), SETTLE);
 
     /** The neighbours leave, and the group begins to wait for all of their buckets. */
     private static final ShardStep AWAIT_ALL = steps(new KeepOnly(1), ADOPT);
@@ -193,6 +196,21 @@ public final class ShardStageInputs {
                 ShardTestProfile.ROUTING, ShardCase.of(oneBucket, new LateCommands(storesKey)), implementations, seed);
     }
 
+    /** The inputs in which a chunk arrives again after clients have written to its bucket. */
+    public static List<RandomSteps<?>> withRepeatedChunks(Implementations implementations, long seed) {
+        return inputsOf(RepeatedMessageCases.ofChunks(), ShardTestProfile.MIGRATION, implementations, seed);
+    }
+
+    /** The inputs in which a Delete arrives again after its bucket has returned. */
+    public static List<RandomSteps<?>> withRepeatedDeletes(Implementations implementations, long seed) {
+        return inputsOf(RepeatedMessageCases.ofDeletes(), ShardTestProfile.GARBAGE, implementations, seed);
+    }
+
+    private static List<RandomSteps<?>> inputsOf(
+            List<ShardCase> cases, ShardTestProfile profile, Implementations implementations, long seed) {
+        return Lists.transform(cases, each -> ShardModelTest.of(profile, each, implementations, seed));
+    }
+
     private void add(ShardCase input) {
         if (!isGraded || input.situation().get(ShardDimensions.SERVERS) > 1) {
             inputs.add(ShardModelTest.of(stage.profile(), input, implementations, seed + inputs.size()));
@@ -212,6 +230,18 @@ public final class ShardStageInputs {
         add(START, steps(later));
     }
 
+    /** Adds two inputs, because a Get must meet the same checks whether or not the service sends it through the log. */
+    private void addWithEachKindOfRead(ShardStep... steps) {
+        add(steps);
+        add(SEND_READS_THROUGH_LOG, steps(steps));
+    }
+
+    private static ShardStep eachOperation(int bucket) {
+        return steps(Stream.of(Operation.GET, Operation.PUT, Operation.APPEND, Operation.DELETE)
+                .<ShardStep>map(operation -> command(operation, bucket))
+                .toList());
+    }
+
     /** Adds inputs with the permitted random steps of the model-based test, and then with the steps {@code end}. */
     private void addRandom(int count, ShardStep... end) {
         for (int i = 0; i < count && !isGraded; i++) {
@@ -226,7 +256,7 @@ public final class ShardStageInputs {
     }
 
     /** Group 2 adopts all versions that it can, and executes so many Appends in its first bucket. */
-    private static ShardStep neighbourAppends(int count) {
+    static ShardStep neighbourAppends(int count) {
         return new ShardStep.AdvanceNeighbour(GROUP_2, 10, count, Pick.FIRST, Pick.FIRST, Pick.FIRST);
     }
 
@@ -238,6 +268,9 @@ public final class ShardStageInputs {
         add(TOGGLE_COMMITS, ALL_JOIN, AWAIT_PROPOSAL, Wait.FOR_TIMEOUT, ELECT_SERVER, AWAIT_PROPOSAL);
         add(TOGGLE_COMMITS, new Outage(Unavailable.CONFIG_SERVER, 20), ALL_JOIN, AWAIT_PROPOSAL);
         add(TOGGLE_COMMITS, LIMIT_QUERIES);
+        // neither an outage nor an election may leave a second series of polls behind
+        ShardStep elections = steps(Collections.nCopies(6, steps(ELECT_OTHER, ELECT_SERVER, Wait.FOR_CONFIG_POLL)));
+        add(TOGGLE_COMMITS, new Outage(Unavailable.CONFIG_SERVER, 20), elections, Wait.FOR_TIMEOUT, LIMIT_QUERIES);
     }
 
     private void addFirstConfig() {
@@ -270,6 +303,7 @@ public final class ShardStageInputs {
         }
         add(GETS_ONE_BUCKET, ADOPT, new UseOwnBucket(Operation.PUT));
         add(GETS_ONE_BUCKET, ADOPT, new UseOwnBucket(Operation.APPEND));
+        addWithEachKindOfRead(eachOperation(1), GETS_ONE_BUCKET, ADOPT, eachOperation(1));
     }
 
     private void addKeys() {
@@ -285,6 +319,12 @@ public final class ShardStageInputs {
             }
         }
         addRandom(6, Configure.NEXT_JOIN, ADOPT, USE_BUCKETS);
+        ShardStep start = steps(GROUP_JOINS, ADOPT);
+        ShardStep retry = new ShardStep.Retry(Pick.FIRST, false, Optional.empty(), 3);
+        addWithEachKindOfRead(start, APPEND, SEND_EQUAL_COMMAND, retry, RESTART_ALL, retry, USE_BUCKETS);
+        add(start, TOGGLE_COMMITS, APPEND, SEND_EQUAL_COMMAND, retry, TOGGLE_COMMITS, USE_BUCKETS);
+        // a new leader proposes the first configuration again
+        add(TOGGLE_LAG, start, APPEND, new ShardStep.ElectLaggingServer(true), retry, USE_BUCKETS);
     }
 
     // ==== 4B =========================================================================================================
@@ -301,6 +341,8 @@ public final class ShardStageInputs {
         add(USUAL.with(ShardDimensions.GID_BASE, (1L << 32) - 1), ALL_JOIN, move(0, 2), beginMove(1, 1), CHECK_STATUS);
         addAfterStart(new ShardStep.AddVersions(130), beginMove(0, 2), CHECK_STATUS);
         addRandom(6, ADOPT, CHECK_STATUS);
+        addWithEachKindOfRead(
+                START, APPEND, beginMove(0, 2), USE_BUCKETS, eachOperation(0), beginMove(1, 1), eachOperation(1));
     }
 
     private void addSending() {
@@ -325,6 +367,12 @@ public final class ShardStageInputs {
         }
         addRandom(6);
         addAfterStart(USE_BUCKETS, new KeepOnly(2), ADOPT, new OvertakenReply("Push"), SETTLE);
+        // a follower that has not adopted the version gets the request for the second chunk
+        add(
+                USUAL.with(ShardDimensions.CHUNK_BYTES, 1),
+                START,
+                steps(put(0), put(1), TOGGLE_LAG, put(1), beginMove(0, 2)),
+                steps(PULL, new Pull(GROUP_2, new Pick(1), 1), TOGGLE_LAG, SETTLE));
     }
 
     private void addRequesting() {
@@ -351,7 +399,9 @@ public final class ShardStageInputs {
         ShardStep outdated = new ShardStep.ElectLaggingServer(true);
         addAfterStart(fill, beginMove(1, 1), ONE_CHUNK, CHECK_STATUS, RESTART_ALL, SETTLE, RESTART_ALL, CHECK_STATUS);
         // each record and each session is a chunk
-        addAfterStart(new Fill(1, (int) MANY_CHUNKS.value() / 2, 0), beginMove(1, 1), AWAIT_MANY_CHUNKS);
+        ShardStep manyChunks = steps(new Fill(1, (int) MANY_CHUNKS.value() / 2, 0), beginMove(1, 1), AWAIT_MANY_CHUNKS);
+        addAfterStart(manyChunks);
+        addAfterStart(beginMove(4, 1), new Outage(Unavailable.NEIGHBOURS, 20), SETTLE, manyChunks);
         addAfterStart(GAIN_ALL, new KeepOnly(2), GAIN_ALL);
         // a new leader proposes a chunk that is installed, or that belongs to an earlier handover
         addAfterStart(fill, beginMove(1, 1), TOGGLE_LAG, SETTLE, outdated, SETTLE);
@@ -380,6 +430,11 @@ public final class ShardStageInputs {
         ShardStep loss = steps(APPEND, beginMove(0, 2), NEIGHBOUR_ADOPTS, Wait.FOR_CONFIG_POLL);
         ShardStep gain = steps(LATE_REPLY, SETTLE, completeMove(0, 1));
         addAfterStart(loss, gain, loss, LOSE_REQUESTS, DELIVER_LATE_REPLY, SETTLE);
+        RepeatedMessageCases.ofChunks().forEach(this::add);
+        RepeatedMessageCases.ofPulls().forEach(this::add);
+        // two clients have equal sessions, and each repeats its command when the bucket has returned
+        ShardStep retries = steps(retry, new ShardStep.Retry(Pick.FIRST, false, Optional.empty(), 3));
+        addAfterStart(APPEND, SEND_EQUAL_COMMAND, completeMove(0, 2), completeMove(0, 1), retries, USE_BUCKETS);
     }
 
     /** The only bucket has three owners in a row, and none in between. Then it goes to the group. */
@@ -415,13 +470,7 @@ public final class ShardStageInputs {
     // ==== 4C and 4D ==================================================================================================
 
     private void addServing() {
-        addAfterStart(
-                new Fill(1, 3, 0),
-                beginMove(1, 1),
-                ONE_CHUNK,
-                command(Operation.GET, 1),
-                command(Operation.APPEND, 1),
-                USE_BUCKETS);
+        addWithEachKindOfRead(START, new Fill(1, 3, 0), beginMove(1, 1), ONE_CHUNK, eachOperation(1), USE_BUCKETS);
         // the small buckets arrive while a large one is still incomplete
         addAfterStart(new Fill(4, 15, 0), AWAIT_ALL, ONE_CHUNK, USE_BUCKETS, ONE_CHUNK, USE_BUCKETS);
     }
@@ -455,6 +504,7 @@ public final class ShardStageInputs {
         // a new leader that still sees the first copy gets its Delete again
         ShardStep missed = steps(TOGGLE_LAG, DELETE, completeMove(0, 1), beginMove(0, 2));
         addAfterStart(APPEND, completeMove(0, 2), missed, new ShardStep.ElectLaggingServer(false), SETTLE);
+        RepeatedMessageCases.ofDeletes().forEach(this::add);
     }
 
     private void addAskingToDelete() {

@@ -32,6 +32,12 @@ enum SimpleShardStep implements ShardStep.Script {
 
     /** The clients no longer learn of new versions. */
     KEEP_CLIENT_CONFIG(test -> test.clients.keepConfig()),
+    /** The second client sends a new command that is equal to the last one of the first client. */
+    SEND_EQUAL_COMMAND(test -> test.clients.sendEqualCommand()),
+
+    /** From now on, the replicated service appends each read to the log, as up to step 2C. */
+    SEND_READS_THROUGH_LOG(test -> test.faults.sendReadsThroughLog()),
+
     /** A client reads and writes in each bucket that the group serves, which shows its content to the judge. */
     USE_BUCKETS(test -> test.clients.useAllBuckets()),
     /** Clients write each key of each served bucket. A scan of a bucket must return only its own records. */
@@ -66,6 +72,9 @@ enum SimpleShardStep implements ShardStep.Script {
     AWAIT_PUSHES(test -> test.transfers.awaitPushes(test.neighbours.first())),
     /** A neighbour pushes a chunk of a version that the group has not adopted. */
     PUSH_EARLY(test -> test.neighbours.pushes().pushEarly(test.neighbours.first())),
+    /** All chunks that the neighbours have pushed arrive again. */
+    REPEAT_PUSHES(test -> test.neighbours.pushes().repeatAll(test.neighbours.groups())),
+
     /** Each bucket is sent in one chunk, which the leader must propose once, although it cannot commit. */
     AWAIT_PROPOSED_CHUNKS(test -> test.transfers.awaitProposedChunks(test.neighbours.first())),
     /** The group must receive a bucket in many chunks, without pausing between them. */

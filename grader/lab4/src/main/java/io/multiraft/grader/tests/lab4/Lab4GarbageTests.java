@@ -68,6 +68,7 @@ final class Lab4GarbageTests {
         }
         cluster.expectHandedOverDataDeleted(Text.of("shard-tests.all-received"));
 
+        awaitLastDeletions(cluster);
         long stored = cluster.dataBytes();
         cluster.require(
                 TOTAL_BYTES.admits("lab4.cost.total", stored),
@@ -75,6 +76,11 @@ final class Lab4GarbageTests {
                 Text.of("shard-tests.total-too-large", TOTAL_BYTES.value(), keys, valueBytes, stored));
         cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
         checkSessionsAreDeleted(cluster);
+    }
+
+    /** Waits as long as deletions may take. An earlier size would depend on their progress, and not only on the design. */
+    private static void awaitLastDeletions(ShardCluster cluster) {
+        cluster.run(DELETION_TIME.duration());
     }
 
     /** A group that has lost all buckets must also delete the sessions of its clients. */
@@ -92,7 +98,7 @@ final class Lab4GarbageTests {
         cluster.leave(1);
         cluster.awaitSettled();
         long limit = 3 * EMPTY_GROUP_BYTES.value();
-        cluster.await(DELETION_TIME.duration(), () -> cluster.dataBytes(1) <= limit);
+        awaitLastDeletions(cluster);
         cluster.require(
                 EMPTY_GROUP_BYTES.admits("lab4.cost.empty-group", cluster.dataBytes(1), limit),
                 SIZE_BUDGET,
@@ -165,6 +171,7 @@ final class Lab4GarbageTests {
         cluster.awaitSettled();
         cluster.expectHandedOverDataDeleted(Text.of("shard-tests.all-received"));
         cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
+        trial.checkRepeatedDeletes(/* runs= */ 6);
     }
 
     /**

@@ -267,6 +267,7 @@ final class Lab4MigrationTests {
         cluster.append(client, key);
         cluster.expectAllWrites(client, Text.of("shard-tests.old-chunks-ignored"));
         expectBucketsMoved(cluster);
+        trial.checkRepeatedChunks(/* runs= */ 4);
     }
 
     @Graded(step = "4B", points = 3, rules = "4B.15 4B.16 4B.17", runs = 3)
@@ -366,6 +367,32 @@ final class Lab4MigrationTests {
         StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.joinWithoutRebalance(2);
         cluster.awaitSettled();
+        expectIdleGroups(cluster);
+        cluster.disconnectFromConfigServers(1); // so that group 1 does not know that it has lost the buckets
+        moveFirstBuckets(cluster, (int) AWAITED_BUCKETS.value(), 2);
+        long before = countTransferRequests(cluster);
+        cluster.run(WAITING_TIME.duration());
+        long transferRequests = countTransferRequests(cluster) - before;
+        cluster.require(
+                WAITING_REQUESTS.admits("lab4.cost.waiting-requests", transferRequests),
+                RPC_BUDGET,
+                Text.of(
+                        "shard-tests.too-many-pulls",
+                        transferRequests,
+                        WAITING_TIME.amount(),
+                        WAITING_REQUESTS.value()));
+        cluster.reconnectToConfigServers(1);
+        cluster.awaitSettled();
+        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
+        for (int round = 0; round < 3; round++) {
+            cluster.gids().forEach(gid -> cluster.group(gid).replaceLeader());
+        }
+        cluster.run(IDLE_TIME.duration()); // a new leader may push the frozen copies again
+        expectIdleGroups(cluster);
+        moveWithSlowReplies(trial.cluster(2), "Pull", "Push");
+    }
+
+    private static void expectIdleGroups(ShardCluster cluster) {
         long pollsBefore = countPolls(cluster);
         long transfersBefore = countTransferRequests(cluster);
         long indexBefore = cluster.group(1).commitIndex();
@@ -388,23 +415,6 @@ final class Lab4MigrationTests {
                         IDLE_TIME.amount(),
                         IDLE_QUERIES_OF_TWO.value(),
                         IDLE_REQUESTS.value()));
-        cluster.disconnectFromConfigServers(1); // so that group 1 does not know that it has lost the buckets
-        moveFirstBuckets(cluster, (int) AWAITED_BUCKETS.value(), 2);
-        long before = countTransferRequests(cluster);
-        cluster.run(WAITING_TIME.duration());
-        long transferRequests = countTransferRequests(cluster) - before;
-        cluster.require(
-                WAITING_REQUESTS.admits("lab4.cost.waiting-requests", transferRequests),
-                RPC_BUDGET,
-                Text.of(
-                        "shard-tests.too-many-pulls",
-                        transferRequests,
-                        WAITING_TIME.amount(),
-                        WAITING_REQUESTS.value()));
-        cluster.reconnectToConfigServers(1);
-        cluster.awaitSettled();
-        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
-        moveWithSlowReplies(trial.cluster(2), "Pull", "Push");
     }
 
     /**

@@ -166,6 +166,19 @@ final class Lab4RoutingTests {
     void aClientFindsTheLeaderOfEachGroupAndItsSuccessor(ShardTrial trial) {
         ShardCluster cluster = threeJoinedGroups(trial);
         StoreClient client = clientThatWroteAllBuckets(cluster);
+        expectLeadersRemembered(cluster, client);
+        cluster.configServers().crashAll();
+        cluster.gids()
+                .forEach(gid -> cluster.group(gid).crash(cluster.group(gid).awaitLeader()));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.no-config-needed"));
+        cluster.configServers().restartAll();
+        cluster.run(KvClientOptions.DEFAULT.deadline()); // the queries from the time of the outage end
+        cluster.appendToAllBuckets(client);
+        expectLeadersRemembered(cluster, client);
+        trial.checkClientInEachPartition();
+    }
+
+    private static void expectLeadersRemembered(ShardCluster cluster, StoreClient client) {
         long before = cluster.countRequests(message -> message.from().equals(client.address()));
         int commands = 0;
         for (int round = 0; round < 3; round++) {
@@ -182,11 +195,6 @@ final class Lab4RoutingTests {
                 EXTRA_REQUESTS.admits("lab4.cost.requests", requests, maxRequests),
                 RPC_BUDGET,
                 Text.of("shard-tests.leaders-forgotten", commands, maxRequests, requests));
-        cluster.configServers().crashAll();
-        cluster.gids()
-                .forEach(gid -> cluster.group(gid).crash(cluster.group(gid).awaitLeader()));
-        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.no-config-needed"));
-        trial.checkClientInEachPartition();
     }
 
     @Graded(step = "4A", points = 1, rules = "4A.15 4A.16", runs = 3)
