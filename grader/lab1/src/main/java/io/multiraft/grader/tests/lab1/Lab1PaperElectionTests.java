@@ -123,7 +123,7 @@ final class Lab1PaperElectionTests {
     static void checkOneVoteAsFollowerAndCandidate(RaftNodeUnderTest n1) {
         expectVoteGranted(n1, peer(N2).inTerm(3));
         expectVoteDenied(n1, peer(N3).inTerm(3), ONE_VOTE);
-        expectVoteGranted(n1, peer(N2).inTerm(3));
+        n1.receive(peer(N2).inTerm(3).voteRequest()); // a duplicate must not free the vote
         expectVoteDenied(n1, peer(N4).inTerm(3), ONE_VOTE);
         expectVoteGranted(n1, peer(N3).inTerm(4));
         // the request of the earlier term arrives again, and must leave the new vote alone

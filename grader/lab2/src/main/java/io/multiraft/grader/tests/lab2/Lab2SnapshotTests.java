@@ -144,6 +144,9 @@ final class Lab2SnapshotTests {
         cluster.awaitAllCaughtUp();
         cluster.crash(cluster.nodeAfter(laggingServer));
         cluster.restartAll();
+        for (int i = 0; i < 200; i++) { // a server may have to learn again which entries it can remove
+            client.put("k" + i % 5, "value " + i);
+        }
         expectLogsStayShort(cluster, client);
     }
 
