@@ -137,13 +137,17 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     }
 
     private static void run(ConfigTrial trial, ConfigTestProfile profile, ConfigStage stage) {
+        trial.runRandomEvents(random(trial, profile, stage));
+        runCases(trial, profile, stage, RUNS_FOR_ALL_CASES);
+    }
+
+    static RandomSteps<ConfigStep> random(ConfigTrial trial, ConfigTestProfile profile, ConfigStage stage) {
         Situation situation = ConfigDimensions.OF_APPLICATION.draw(trial.seed());
-        trial.runRandomEvents(new RandomSteps<>(
+        return new RandomSteps<>(
                 profile.drawSteps(situation, trial.seed()),
                 situation,
                 PLAIN_VALUES,
-                plainer -> new ConfigModelTest(trial, profile, stage, plainer)));
-        runCases(trial, profile, stage, RUNS_FOR_ALL_CASES);
+                plainer -> new ConfigModelTest(trial, profile, stage, plainer));
     }
 
     /** Executes only the cases of {@code profile}, which so many {@code runs} share. */

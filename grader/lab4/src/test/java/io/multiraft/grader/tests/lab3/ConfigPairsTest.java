@@ -28,7 +28,7 @@ class ConfigPairsTest {
             ConfigTrial trial = newTrial.newInstance(
                     new Trial.Context(PairTable.REFERENCE, "3C", seed, new RunMetrics(), null, Optional.empty()));
             PairTable.run(
-                    ConfigModelTest.random(trial, ConfigTestProfile.HISTORY),
+                    ConfigModelTest.random(trial, ConfigTestProfile.HISTORY, ConfigStage.RESTARTS),
                     (input, config) -> count(input, (Config) config));
         }
         table.assertFull(
