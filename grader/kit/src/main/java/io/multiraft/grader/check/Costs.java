@@ -8,25 +8,19 @@ import java.util.function.BinaryOperator;
 
 /** Keeps the tightest {@link Cost} of each measurement. */
 public final class Costs {
-    private static final ThreadLocal<Costs> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<Costs> CURRENT = ScopedValue.newInstance();
     private static final BinaryOperator<Cost> TIGHTER = BinaryOperator.minBy(Cost.TIGHTEST_FIRST);
 
     private final Map<String, Cost> tightest = new HashMap<>();
 
     /** Runs {@code tests}, and adds what their limits measure. */
     public void collect(Runnable tests) {
-        CURRENT.set(this);
-        try {
-            tests.run();
-        } finally {
-            CURRENT.remove();
-        }
+        ScopedValue.where(CURRENT, this).run(tests);
     }
 
     static void record(Cost cost) {
-        Costs current = CURRENT.get();
-        if (current != null) {
-            current.add(cost);
+        if (CURRENT.isBound()) {
+            CURRENT.get().add(cost);
         }
     }
 

@@ -12,20 +12,14 @@ import java.util.function.Supplier;
  * the tests that list its rule. All other tests continue, so they can earn their points or find a more serious bug.
  */
 public final class Efficiency {
-    /** The rules of the test that runs on this thread; not set if all rules are enforced. */
-    private static final ThreadLocal<Collection<String>> ENFORCED_RULES = new ThreadLocal<>();
+    /** The rules of the test that runs on this thread; not bound if all rules are enforced. */
+    private static final ScopedValue<Collection<String>> ENFORCED_RULES = ScopedValue.newInstance();
 
     private Efficiency() {}
 
     /** Runs {@code test}, in which wasted work is a violation only if it breaks one of {@code rules}. */
     public static void enforceOnly(Collection<String> rules, Runnable test) {
-        Collection<String> previous = ENFORCED_RULES.get();
-        ENFORCED_RULES.set(rules);
-        try {
-            test.run();
-        } finally {
-            ENFORCED_RULES.set(previous);
-        }
+        ScopedValue.where(ENFORCED_RULES, rules).run(test);
     }
 
     /**
@@ -43,8 +37,7 @@ public final class Efficiency {
         }
         Finding finding = new Finding(property, facts.get());
         List<String> broken = finding.rules();
-        Collection<String> enforced = ENFORCED_RULES.get();
-        if (enforced == null || broken.isEmpty() || !Collections.disjoint(enforced, broken)) {
+        if (!ENFORCED_RULES.isBound() || broken.isEmpty() || !Collections.disjoint(ENFORCED_RULES.get(), broken)) {
             throw new Violation(property, alsoViolated, finding.facts());
         }
     }

@@ -13,6 +13,7 @@ import static io.multiraft.grader.lab1.spec.RaftStepGenerator.Kind.REPLY_IN_HIGH
 import static io.multiraft.grader.lab1.spec.RaftStepGenerator.Kind.REQUEST_VOTE;
 import static io.multiraft.grader.lab1.spec.RaftStepGenerator.Kind.RESTART;
 import static io.multiraft.grader.lab1.spec.RaftStepGenerator.Kind.WAIT;
+import static java.util.Map.entry;
 
 import com.google.common.collect.ImmutableMap;
 import io.multiraft.grader.campaign.Situation;
@@ -64,39 +65,25 @@ public enum RaftStage {
     /** It gets entries between the chunks. */
     INSTALLING(
             RaftTestProfile.COMPACTION,
-            Map.of(
-                    INSTALL_SNAPSHOT,
-                    5,
-                    APPEND_ENTRIES,
-                    5,
-                    REPEAT_REQUEST,
-                    2,
-                    REQUEST_VOTE,
-                    2,
-                    COMPACT,
-                    1,
-                    RESTART,
-                    1,
-                    WAIT,
-                    1)),
+            Map.ofEntries(
+                    entry(INSTALL_SNAPSHOT, 5),
+                    entry(APPEND_ENTRIES, 5),
+                    entry(REPEAT_REQUEST, 2),
+                    entry(REQUEST_VOTE, 2),
+                    entry(COMPACT, 1),
+                    entry(RESTART, 1),
+                    entry(WAIT, 1))),
     /** A leader begins to send a snapshot, but need not finish the transfer. */
     FIRST_CHUNK(
             RaftTestProfile.COMPACTION,
-            Map.of(
-                    ALL_REPLY,
-                    6,
-                    REPLY,
-                    3,
-                    DELIVER_LATE_REPLY,
-                    1,
-                    WAIT,
-                    4,
-                    PROPOSE,
-                    2,
-                    COMPACT,
-                    1,
-                    REPLY_IN_HIGHER_TERM,
-                    1)),
+            Map.ofEntries(
+                    entry(ALL_REPLY, 6),
+                    entry(REPLY, 3),
+                    entry(DELIVER_LATE_REPLY, 1),
+                    entry(WAIT, 4),
+                    entry(PROPOSE, 2),
+                    entry(COMPACT, 1),
+                    entry(REPLY_IN_HIGHER_TERM, 1))),
     /** It sends all chunks, to a follower that may lose some of them. */
     TRANSFER(
             RaftTestProfile.COMPACTION,
@@ -132,7 +119,7 @@ public enum RaftStage {
 
     /** Whether other leaders may send the server entries, and not only heartbeats. */
     boolean receivesEntries() {
-        return compareTo(ENTRIES) >= 0 && this != SAVED_VOTES;
+        return this == ENTRIES || this == CONFLICTS || profile == RaftTestProfile.COMPACTION;
     }
 
     /** Whether the steps can lead into a later task. A run then ends at its gap. */
