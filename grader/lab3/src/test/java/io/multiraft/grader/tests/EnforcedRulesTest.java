@@ -15,7 +15,9 @@ import org.junit.platform.commons.support.ReflectionSupport;
 /** In which tests wasted work is a violation. */
 class EnforcedRulesTest {
     private static final Method BUILT_IN_TEST = ReflectionSupport.findMethod(
-                    ReflectionSupport.tryToLoadClass("io.multiraft.grader.tests.lab3.Lab3RebalanceTests").toOptional().orElseThrow(),
+                    ReflectionSupport.tryToLoadClass("io.multiraft.grader.tests.lab3.Lab3RebalanceTests")
+                            .toOptional()
+                            .orElseThrow(),
                     "theResultDoesNotDependOnTheOrderOfTheGroups",
                     ConfigTrial.class)
             .orElseThrow();

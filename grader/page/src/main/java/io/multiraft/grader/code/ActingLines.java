@@ -33,7 +33,8 @@ public record ActingLines(RecordedCode code, MethodSources sources, int bucket) 
 
     /** Like {@link #thatThrew}, among the methods that the student has written. */
     public Optional<CallLine> ownThatThrew() {
-        return Streams.findLast(uncaught().filter(sources::isOwn).map(call -> new CallLine(call, call.exceptionLine())));
+        return Streams.findLast(
+                uncaught().filter(sources::isOwn).map(call -> new CallLine(call, call.exceptionLine())));
     }
 
     private Stream<MethodCall> uncaught() {
@@ -84,8 +85,8 @@ public record ActingLines(RecordedCode code, MethodSources sources, int bucket) 
         return switch (part) {
             case null -> false;
             case Number _, Boolean _ -> false;
-            case MessageLite message when whole instanceof ByteString bytes ->
-                message.toByteString().equals(bytes);
+            case MessageLite message
+            when whole instanceof ByteString bytes -> message.toByteString().equals(bytes);
             default -> whole == part || (whole instanceof ExecutionResult result && carries(result.reply(), part));
         };
     }
@@ -164,7 +165,8 @@ public record ActingLines(RecordedCode code, MethodSources sources, int bucket) 
     /** Empty if several lines of {@code caller} can have made the call, because the recording does not say which. */
     private static Optional<CallLine> callOf(MethodCall callee, MethodCall caller) {
         List<Integer> lines = caller.blocks().stream()
-                .filter(block -> block.content().methods().contains(callee.method().qualifiedName()))
+                .filter(block ->
+                        block.content().methods().contains(callee.method().qualifiedName()))
                 .map(Block::line)
                 .distinct()
                 .toList();

@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param mistake the first wrong action, if the finding is only its consequence; otherwise null
  * @param places the lines of one event that a report names, the main one first
  */
-public record CodeSummary(List<Event> events, Listing listing, long lastEvent, String question, Mistake mistake, List<Place> places) {
+public record CodeSummary(
+        List<Event> events, Listing listing, long lastEvent, String question, Mistake mistake, List<Place> places) {
     /** A wrong action in the event with this number. The first of the sentences is the headline. */
     public record Mistake(long event, List<String> sentences) {}
 
@@ -55,7 +56,8 @@ public record CodeSummary(List<Event> events, Listing listing, long lastEvent, S
     /** The event of the {@link #places}; empty if there are none. */
     public Optional<Event> mainEvent() {
         return events.reversed().stream()
-                .filter(event -> !places.isEmpty() && event.number() == places.getFirst().event())
+                .filter(event ->
+                        !places.isEmpty() && event.number() == places.getFirst().event())
                 .findFirst();
     }
 

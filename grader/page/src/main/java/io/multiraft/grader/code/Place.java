@@ -13,7 +13,14 @@ import java.util.List;
  * @param statement the text of the statement to which the line belongs
  * @param callers the lines that have led to it, the innermost first. Their sentences have only their files and numbers
  */
-public record Place(long event, String sentence, String method, String path, int line, List<String> statement, List<Place> callers) {
+public record Place(
+        long event,
+        String sentence,
+        String method,
+        String path,
+        int line,
+        List<String> statement,
+        List<Place> callers) {
     /** This place with these callers. */
     public Place calledFrom(List<Place> lines) {
         return new Place(event, sentence, method, path, line, statement, lines);

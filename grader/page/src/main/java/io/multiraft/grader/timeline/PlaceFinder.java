@@ -50,7 +50,10 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
                     .toList();
         }
         Optional<Found> main = wrong.isPresent()
-                ? wrong.get().event().position().flatMap(event -> ofWrongAction(event, wrong.get().action()))
+                ? wrong.get()
+                        .event()
+                        .position()
+                        .flatMap(event -> ofWrongAction(event, wrong.get().action()))
                 : suspects().flatMap(event -> ofFinding(event).stream()).findFirst();
         return main.map(this::withContext).orElse(List.of());
     }
@@ -72,7 +75,8 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
     /** The event at which the page opens, and then the marked ones from the last to the first. */
     private Stream<Integer> suspects() {
         Timeline timeline = explanation.timeline();
-        Optional<Integer> named = run.laneNamedIn(cause).filter(lane -> run.latestOf(lane).anyMatch(run::hasOwnCode));
+        Optional<Integer> named =
+                run.laneNamedIn(cause).filter(lane -> run.latestOf(lane).anyMatch(run::hasOwnCode));
         boolean isAboutResult = kind().equals(Optional.of(ActionKind.REPLY)) && run.hasWrongResult();
         // a test that counts calls names no event, and the last of these calls is as good as any
         Stream<Integer> counted = kind().filter(Set.of(ActionKind.COMPACT, ActionKind.PROPOSE)::contains).stream()
@@ -95,12 +99,11 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
     }
 
     private Optional<ActionKind> kind() {
-        return cause.action()
-                .or(() -> switch (cause.property()) {
-                    case LIVENESS, AVAILABILITY -> Optional.of(ActionKind.MISSING);
-                    case RPC_BUDGET -> Optional.of(ActionKind.REQUEST);
-                    default -> Optional.of(ActionKind.REPLY).filter(any -> run.hasWrongResult());
-                });
+        return cause.action().or(() -> switch (cause.property()) {
+            case LIVENESS, AVAILABILITY -> Optional.of(ActionKind.MISSING);
+            case RPC_BUDGET -> Optional.of(ActionKind.REQUEST);
+            default -> Optional.of(ActionKind.REPLY).filter(any -> run.hasWrongResult());
+        });
     }
 
     private Optional<Found> ofWrongAction(int event, Diagnosis.Action action) {
@@ -157,10 +160,14 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
                 .flatMap(sent -> {
                     String receiver = run.lane(sent.to).name();
                     return sent.reply
-                            ? at(event, lines(event).thatReplied(sent.payload), place ->
-                                    Text.of("place.reply", actor(event), receiver, place))
-                            : at(event, lines(event).thatSent(sent.payload), place ->
-                                    Text.of("place.request", actor(event), sent.method, receiver, place));
+                            ? at(
+                                    event,
+                                    lines(event).thatReplied(sent.payload),
+                                    place -> Text.of("place.reply", actor(event), receiver, place))
+                            : at(
+                                    event,
+                                    lines(event).thatSent(sent.payload),
+                                    place -> Text.of("place.request", actor(event), sent.method, receiver, place));
                 });
     }
 
@@ -170,20 +177,27 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
         if (run.event(event).kind == EventKind.DIRECT) {
             return at(event, lines(event).thatReturned(), place -> Text.of("place.result", place));
         }
-        return at(event, lines(event).thatCalled(Set.of("Consumer.accept")), place ->
-                Text.of("place.callback", actor(event), place));
+        return at(
+                event,
+                lines(event).thatCalled(Set.of("Consumer.accept")),
+                place -> Text.of("place.callback", actor(event), place));
     }
 
     private Optional<Found> write(int event) {
-        return at(event, lines(event).withNote(note -> note.kind() == EventCode.Kind.WRITE), place ->
-                Text.of("place.write", actor(event), place));
+        return at(
+                event,
+                lines(event).withNote(note -> note.kind() == EventCode.Kind.WRITE),
+                place -> Text.of("place.write", actor(event), place));
     }
 
     private Optional<Found> call(int event, Set<String> givenMethods) {
         return givenMethods.stream()
                 .sorted()
-                .flatMap(method -> at(event, lines(event).thatCalled(Set.of(method)), place ->
-                        Text.of("place.call", actor(event), method, place)).stream())
+                .flatMap(method -> at(
+                        event,
+                        lines(event).thatCalled(Set.of(method)),
+                        place -> Text.of("place.call", actor(event), method, place))
+                        .stream())
                 .findFirst();
     }
 
@@ -195,8 +209,11 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
         }
         return run.codeOf(event).notes().stream()
                 .filter(note -> note.value() instanceof Number value && value.longValue() == reported)
-                .flatMap(note -> at(event, lines(event).withNote(note::equals), place ->
-                        Text.of("place.change", actor(event), nameOfField(note), reported, place)).stream())
+                .flatMap(note -> at(
+                        event,
+                        lines(event).withNote(note::equals),
+                        place -> Text.of("place.change", actor(event), nameOfField(note), reported, place))
+                        .stream())
                 .findFirst();
     }
 
@@ -216,8 +233,8 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
                 .flatMap(rule -> rule.task().stream())
                 .flatMap(task -> task.methods().stream())
                 .toList();
-        Optional<CallLine> condition =
-                new TurningPoints(run.codeOf(event), run.sources(), explanation.bucket()).lastIn(ofRules, /* acceptsOthers= */ !isRoutine(event));
+        Optional<CallLine> condition = new TurningPoints(run.codeOf(event), run.sources(), explanation.bucket())
+                .lastIn(ofRules, /* acceptsOthers= */ !isRoutine(event));
         return at(event, condition, place -> Text.of("place.turned-away", actor(event), place));
     }
 
@@ -232,7 +249,7 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
     }
 
     private Optional<Found> at(int event, Optional<CallLine> line, Function<String, Text> sentence) {
-        return line.map(
-                found -> new Found(event, found, run.sources().placeOf(run.event(event).number, found, sentence)));
+        return line.map(found ->
+                new Found(event, found, run.sources().placeOf(run.event(event).number, found, sentence)));
     }
 }

@@ -27,7 +27,8 @@ import java.util.regex.Pattern;
  * in <code>&#64;raft,kv</code>. {@code AREA_zh.properties} has the Chinese patterns, under the keys alone.
  */
 public final class Catalogue {
-    private static final Pattern HEAD = Pattern.compile("([\\w.-]+)(?:\\(([\\w,]+)\\))?(?:\\[([\\w.,-]+)])?(?:<([a-z]+)>)?(?:@([a-z,]+))?");
+    private static final Pattern HEAD =
+            Pattern.compile("([\\w.-]+)(?:\\(([\\w,]+)\\))?(?:\\[([\\w.,-]+)])?(?:<([a-z]+)>)?(?:@([a-z,]+))?");
 
     /** The name of a parameter, and perhaps a singular and a plural, between which its value chooses. */
     public static final Pattern PLACEHOLDER = Pattern.compile("\\{([a-z]\\w*)(?:\\|([^|{}]*)\\|([^|{}]*))?}");
@@ -35,7 +36,12 @@ public final class Catalogue {
     private static final Map<String, Map<String, Entry>> AREAS = new ConcurrentHashMap<>();
 
     /** What the catalogue says about a key. */
-    public record Entry(List<String> parameters, List<String> rules, Optional<String> action, List<String> layers, String pattern) {}
+    public record Entry(
+            List<String> parameters,
+            List<String> rules,
+            Optional<String> action,
+            List<String> layers,
+            String pattern) {}
 
     private Catalogue() {}
 
@@ -61,7 +67,14 @@ public final class Catalogue {
             if (!head.matches() || entries.containsKey(head.group(1))) {
                 throw new IllegalStateException("invalid or repeated entry in the catalogue: " + line);
             }
-            entries.put(head.group(1), new Entry(items(head.group(2)), items(head.group(3)), Optional.ofNullable(head.group(4)), items(head.group(5)), bundle.getString(line)));
+            entries.put(
+                    head.group(1),
+                    new Entry(
+                            items(head.group(2)),
+                            items(head.group(3)),
+                            Optional.ofNullable(head.group(4)),
+                            items(head.group(5)),
+                            bundle.getString(line)));
         }
         return Map.copyOf(entries);
     }
