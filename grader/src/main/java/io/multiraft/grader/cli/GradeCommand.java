@@ -87,7 +87,8 @@ final class GradeCommand extends Subcommand {
         Optional<Sandbox> sandbox = request.isolation();
         boolean recordsFailure = sandbox.isEmpty(); // ./lab replay would run the failure without isolation
         TextReport text = textReport(work, recordsFailure);
-        GrowingReport progress = new GrowingReport(err(), work, text, Optional.of(savedProgress).filter(any -> recordsFailure));
+        GrowingReport progress =
+                new GrowingReport(err(), work, text, Optional.of(savedProgress).filter(any -> recordsFailure));
         Supplier<Grading.Result> grade = () -> grade(work, request, progress);
         Optional<Grading.Result> result =
                 sandbox.isPresent() ? sandbox.get().callWithin(timeLimit, grade) : Optional.of(grade.get());
@@ -107,7 +108,8 @@ final class GradeCommand extends Subcommand {
         List<LabTask> tasks = namedTasks(work);
         boolean hasOtherTargets = !work.puzzles().selected().isEmpty()
                 || work.tests().stream()
-                        .anyMatch(test -> tasks.stream().noneMatch(task -> task.tests().contains(test.name())));
+                        .anyMatch(test ->
+                                tasks.stream().noneMatch(task -> task.tests().contains(test.name())));
         TextReport.Extent extent = details ? TextReport.Extent.DETAILS : TextReport.Extent.SUMMARY;
         return new TextReport(out(), LabHome.path(), coverage ? TextReport.Extent.COVERAGE : extent)
                 .withChecks(tasks, hasOtherTargets)

@@ -64,7 +64,9 @@ final class Overview {
         List<String> paragraphs = new ArrayList<>();
         paragraphs.add(
                 Text.concat(heading, openPuzzles(course, assignment), next).shown());
-        if (hasSolutions() && course.goesLabByLab() && current.filter(StepProgress::optional).isPresent()) {
+        if (hasSolutions()
+                && course.goesLabByLab()
+                && current.filter(StepProgress::optional).isPresent()) {
             paragraphs.add(Text.format("cli.for-readers", Text.page("docs/multi-raft.md")));
         }
         if (progress.hasResultOfOtherGrader(catalogue.all())) {

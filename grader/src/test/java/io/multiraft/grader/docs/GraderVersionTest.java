@@ -30,7 +30,8 @@ class GraderVersionTest {
         List<String> findings = new ArrayList<>();
         GraderSources.catalogue().forEach((key, entry) -> {
             if (!entry.rules().isEmpty()) {
-                findings.add("@finding " + key + " [" + String.join(",", entry.rules()) + "]" + String.join(",", entry.layers()));
+                findings.add("@finding " + key + " [" + String.join(",", entry.rules()) + "]"
+                        + String.join(",", entry.layers()));
             }
         });
 

@@ -35,7 +35,9 @@ class HintTextTest {
 
     @Test
     void aHintQuotesARuleThatTheReportHasNotNamed() {
-        assertThat(text("hints-lab1.voted-twice", "general.progress").paragraphs().getLast())
+        assertThat(text("hints-lab1.voted-twice", "general.progress")
+                        .paragraphs()
+                        .getLast())
                 .contains("Rule 1A.9", "lab1-raft.md#1a-task-2-of-3");
     }
 

@@ -25,9 +25,11 @@ class SummaryTest {
 
     private static GradeReport.Test test(String name, Finding finding) {
         Status status = finding == null ? Status.PASSED : Status.FAILED;
-        GradeReport.Failure failure =
-                finding == null ? null : GradeReport.Failure.of(finding, "raft", GradeReport.Failure.Run.NONE, null, null);
-        return new GradeReport.Test(name, name, 1, 0, status, 1, 1, 1, 1, Map.of(), "", failure, "1A", TestKind.RANDOMIZED, 0);
+        GradeReport.Failure failure = finding == null
+                ? null
+                : GradeReport.Failure.of(finding, "raft", GradeReport.Failure.Run.NONE, null, null);
+        return new GradeReport.Test(
+                name, name, 1, 0, status, 1, 1, 1, 1, Map.of(), "", failure, "1A", TestKind.RANDOMIZED, 0);
     }
 
     private static TextReport reportTo(StringWriter text) {

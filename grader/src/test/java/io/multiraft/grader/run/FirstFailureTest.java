@@ -44,7 +44,8 @@ class FirstFailureTest {
     };
 
     private GradeReport grade(String... steps) {
-        Selection selection = Selection.in(RunFixture.CATALOGUE, RunFixture.CATALOGUE.select(List.of(steps)), List.of());
+        Selection selection =
+                Selection.in(RunFixture.CATALOGUE, RunFixture.CATALOGUE.select(List.of(steps)), List.of());
         GradingRequest request = GradingRequest.of(
                         home, Purpose.PRACTICE, ImplementationChoice.all("mine"), selection.withRandomRuns(20))
                 .with(GradingRequest.Detail.FIRST_FAILURE)
@@ -75,10 +76,16 @@ class FirstFailureTest {
 
     @Test
     void aStepThatHasPassedIsReportedBeforeTheFailureOfALaterOne() {
-        PlantedBug.write(home, "lab1", "RaftNode", "new Proposal.NotLeader\\(role.leader\\(\\)\\)", "new Proposal.NotLeader(Optional.empty())");
+        PlantedBug.write(
+                home,
+                "lab1",
+                "RaftNode",
+                "new Proposal.NotLeader\\(role.leader\\(\\)\\)",
+                "new Proposal.NotLeader(Optional.empty())");
 
         GradeReport report = grade("1A", "1B");
 
-        assertThat(told).containsExactly("1A", PrimaryFailure.of(report).orElseThrow().name(), "1B");
+        assertThat(told)
+                .containsExactly("1A", PrimaryFailure.of(report).orElseThrow().name(), "1B");
     }
 }

@@ -22,22 +22,31 @@ class PlacesTest {
             aServerThatHearsNothingStartsOneElectionAfterTheOther;    RaftNode;   \\.setCandidate\\(context.self\\(\\).text\\(\\)\\); .setCandidate("n9");             n1 sent the RequestVote to;    RaftNode.sendVoteRequests
             aCandidateNeedsTheVotesOfAMajorityInItsOwnTerm;           RaftNode;   context.cancelTimer\\(ELECTION_TIMER\\);      votedFor.stream().skip(1).findAny().get(); The code got as far as; RaftNode.becomeLeaderIfElected
             aFollowerCommitsOnlyEntriesKnownToMatchTheLeadersLog;     RaftNode;   prevLogIndex \\+ request.getEntriesCount\\(\\)\\)\\); log.lastIndex()));        n1 called StateMachine.apply;  RaftNode.applyCommitted
-            aLeaderCommitsTheEntriesThatAFollowerAcknowledges;        RaftNode;   index > commitIndex && log.term;              index < 0 && log.term;           n1 turned away;                RaftNode.advanceCommitIndex
+            aLeaderCommitsTheEntriesThatAFollowerAcknowledges;        RaftNode;   index > commitIndex && log.term;              index < 0 && log.term;           n1 went no further;            RaftNode.advanceCommitIndex
             """)
     void theReportNamesTheLineThatHasActed(
-            String test, String type, String correct, String wrong, String sentence, String method, @TempDir Path home) {
+            String test,
+            String type,
+            String correct,
+            String wrong,
+            String sentence,
+            String method,
+            @TempDir Path home) {
         PlantedBug bug = new PlantedBug(home, test, type, correct, wrong).analyse(ReportBudget.PRIMARY);
-        CodeSummary code = CodeSummary.readBeside(home.resolve(bug.failure.picture())).orElseThrow();
+        CodeSummary code =
+                CodeSummary.readBeside(home.resolve(bug.failure.picture())).orElseThrow();
         Place place = code.places().getFirst();
         Path file = FileAccess.filesIn(home).stream()
                 .filter(each -> each.endsWith("src/main/java/" + place.path()))
                 .findFirst()
                 .orElseThrow();
-        String line = FileAccess.read(file).lines().toList().get(place.line() - 1).strip();
+        String line =
+                FileAccess.read(file).lines().toList().get(place.line() - 1).strip();
 
         assertThat(place.method()).isEqualTo(method);
         assertThat(bug.reportInOneLine())
-                .containsSubsequence(" what ", " rule ", " where " + sentence, ".java:" + place.line() + ": ", line, " next ");
+                .containsSubsequence(
+                        " what ", " rule ", " where " + sentence, ".java:" + place.line() + ": ", line, " next ");
         assertThat(bug.markedEvents()).anyMatch(event -> event.path("number").asLong() == place.event());
         assertThat(new CodeText(code).ownLinesOf(code.mainEvent().orElseThrow(), 1))
                 .as("the last hint")

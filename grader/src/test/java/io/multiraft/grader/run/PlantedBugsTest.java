@@ -171,7 +171,8 @@ class PlantedBugsTest {
                         .inReference("CommandValidator", "([bB]ucket\\S*) >= ", "$1 > ")
                         .fails(leavesAndMoves)
                         .quotes("where The ")
-                        .and(bug -> assertThat(bug.reportInOneLine()).doesNotContainPattern("where .* CommandValidator")),
+                        .and(bug ->
+                                assertThat(bug.reportInOneLine()).doesNotContainPattern("where .* CommandValidator")),
                 new Row("a broken safety rule is not called wasted work")
                         .inReference("Client", "(?s)(void finish\\(.*?)context.cancelTimer\\(ATTEMPT_TIMER\\);", "$1")
                         .fails("aClientRetriesAfterEachTimeout")

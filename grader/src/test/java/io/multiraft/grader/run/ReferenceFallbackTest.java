@@ -211,7 +211,8 @@ class ReferenceFallbackTest {
     void eachLayerThatAFindingDeclaresExists() {
         assertThat(GraderSources.catalogue().values().stream().flatMap(entry -> entry.layers().stream()))
                 .isNotEmpty()
-                .allSatisfy(label -> assertThat(Layer.valueOf(label.toUpperCase(Locale.ROOT)).label())
+                .allSatisfy(label -> assertThat(
+                                Layer.valueOf(label.toUpperCase(Locale.ROOT)).label())
                         .isEqualTo(label));
     }
 

@@ -84,7 +84,8 @@ class StoredStateMistakeTest {
 
         assertThat(bug.mainLine()).containsPattern("state.(put|delete)");
         assertThat(bug.report())
-                .contains("The first wrong action is in call " + bug.failure.mistake().event() + " of the test.");
+                .contains("The first wrong action is in call "
+                        + bug.failure.mistake().event() + " of the test.");
     }
 
     @ParameterizedTest

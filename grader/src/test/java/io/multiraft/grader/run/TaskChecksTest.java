@@ -92,7 +92,8 @@ class TaskChecksTest {
                 "curConfig.version() == 0 && next.version() > 0",
                 "next.version() > curConfig.version()");
 
-        assertThat(grade("4Btask1", "4Btask2")).contains("4B failed", "HANDOVER", "Fix this first: step 4B, task 1 of 6");
+        assertThat(grade("4Btask1", "4Btask2"))
+                .contains("4B failed", "HANDOVER", "Fix this first: step 4B, task 1 of 6");
     }
 
     @Test
@@ -119,7 +120,8 @@ class TaskChecksTest {
         write("4A", 3, "ShardApplication", "group.serves(bucket) ? store.read", "bucket >= 0 ? store.read");
 
         assertThat(grade(/* brief= */ false, "4Atask3"))
-                .contains("Fix this first: step 4A, task 3 of 8", "has reached BucketKeys.of, which is not written yet.")
+                .contains(
+                        "Fix this first: step 4A, task 3 of 8", "has reached BucketKeys.of, which is not written yet.")
                 .contains("This check does not need that method, which belongs to step 4A, task 4 of 8")
                 .contains("It was called at ", "picture file:");
     }

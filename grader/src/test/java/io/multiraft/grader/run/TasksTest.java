@@ -100,7 +100,9 @@ class TasksTest {
             } else {
                 softly.assertThat(screen.toString())
                         .contains(
-                                done < tasks.size() ? "next is task " + (done + 1) + " of " + tasks.size() : "last task");
+                                done < tasks.size()
+                                        ? "next is task " + (done + 1) + " of " + tasks.size()
+                                        : "last task");
             }
             if (PRINTS) {
                 List<TestCase> all = RunFixture.CATALOGUE.select(List.of(step.name())).stream()

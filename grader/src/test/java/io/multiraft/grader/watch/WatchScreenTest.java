@@ -76,9 +76,7 @@ class WatchScreenTest {
                 .doesNotContain("Press p");
         screen.finished(failed(TESTS.get(1), "another failure"));
         screen.finished(failed(TESTS.get(0), "n1 voted twice"));
-        assertThat(textOf(screen))
-                .contains("n1 voted twice", "Press p")
-                .doesNotContain("another failure");
+        assertThat(textOf(screen)).contains("n1 voted twice", "Press p").doesNotContain("another failure");
         assertThat(screen.failedTest()).contains(TESTS.get(0));
     }
 
@@ -226,9 +224,7 @@ class WatchScreenTest {
         begun.finished(failed(checks.get(0), "a version was skipped"));
         begun.finished(unwritten(checks.get(1)));
 
-        assertThat(textOf(begun))
-                .contains("FAILED", "a version was skipped")
-                .doesNotContain("NOT STARTED");
+        assertThat(textOf(begun)).contains("FAILED", "a version was skipped").doesNotContain("NOT STARTED");
     }
 
     @Test

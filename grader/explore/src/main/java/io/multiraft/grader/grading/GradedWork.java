@@ -92,8 +92,10 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
      */
     public Grading.Result grade(GradingRequest request, GradingProgress progress) {
         Course course = catalogue.course();
-        Grading.Result ofCode = Grading.execute(course.goesLabByLab() ? request : request.skippingBrokenLabs(), progress);
-        GradeReport report = puzzles.addTo(withBonus(ofCode.report()), request.code().defaultImplementation());
+        Grading.Result ofCode =
+                Grading.execute(course.goesLabByLab() ? request : request.skippingBrokenLabs(), progress);
+        GradeReport report =
+                puzzles.addTo(withBonus(ofCode.report()), request.code().defaultImplementation());
         boolean ranNothing = report.allSteps().allMatch(step -> step.status() == GradeReport.Status.INCONCLUSIVE);
         for (ImplementationException problem : ofCode.brokenLabs()) {
             if (report.score() == 0 && (ranNothing || problem.kind() == ImplementationException.Kind.CODE)) {

@@ -301,7 +301,8 @@ public final class HintEvaluation {
         StringWriter printed = new StringWriter();
         new TextReport(new PrintWriter(printed), home, TextReport.Extent.DETAILS).print(report, 1);
         List<String> texts = new ArrayList<>(List.of(printed.toString()));
-        texts.addAll(List.of(hint.question().shown(), hint.explanation(List.of()).shown()));
+        texts.addAll(
+                List.of(hint.question().shown(), hint.explanation(List.of()).shown()));
         page.ifPresent(written -> texts.addAll(written.texts()));
         return texts;
     }

@@ -52,7 +52,8 @@ public enum NamedLine {
                 .filter(event -> event.path("number").asLong() == place.event())
                 .flatMap(event -> event.path("code").path("calls").valueStream())
                 .filter(call -> call.path("ran").valueStream().anyMatch(line -> line.asInt() == place.line()))
-                .map(call -> timeline.at("/listing/methods/" + call.path("method").asInt()))
+                .map(call ->
+                        timeline.at("/listing/methods/" + call.path("method").asInt()))
                 .anyMatch(method -> method.path("path").asString().equals(place.path())
                         && place.statement()
                                 .contains(method.at("/source/" + place.line())

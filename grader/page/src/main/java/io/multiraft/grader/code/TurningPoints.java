@@ -26,12 +26,19 @@ public record TurningPoints(RecordedCode code, MethodSources sources, int bucket
     public Optional<CallLine> lastIn(Collection<String> methods, boolean acceptsOthers) {
         List<CallLine> all = code.calls().stream()
                 .filter(call -> sources.isOwn(call) && !code.isAside(call, bucket))
-                .filter(call -> !(call.resultFor(bucket).orElse(null) instanceof MethodCall.Result(Boolean _, _)))
+                .filter(call -> !isQuestion(call))
                 .flatMap(call -> in(call).stream())
                 .toList();
         return Streams.findLast(all.stream()
                         .filter(line -> methods.contains(line.call().method().qualifiedName())))
                 .or(() -> acceptsOthers && all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty());
+    }
+
+    /** A method that returns a truth value only answers the condition of its caller. */
+    private boolean isQuestion(MethodCall call) {
+        return call.resultFor(bucket)
+                .filter(result -> result.value() instanceof Boolean)
+                .isPresent();
     }
 
     private static Optional<CallLine> in(MethodCall call) {
@@ -43,7 +50,9 @@ public record TurningPoints(RecordedCode code, MethodSources sources, int bucket
                 hasSkippedWork |= block.content().acts();
             } else if (block.content().hasCondition() && hasSkippedWork) {
                 return Optional.of(new CallLine(call, block.line()));
-            } else if (block.content().acts() && !block.content().hasCondition() && !block.content().returnsValue()) {
+            } else if (block.content().acts()
+                    && !block.content().hasCondition()
+                    && !block.content().returnsValue()) {
                 return Optional.empty();
             }
         }

@@ -39,7 +39,8 @@ public final class FailureAnswers {
     private final Optional<FailureOrigin> origin;
 
     /** Describes the {@code failure} of a {@code test} of {@code step}, in code that still has these {@code gaps}. */
-    public FailureAnswers(Path home, String step, String test, GradeReport.Failure failure, List<UnwrittenMethod> gaps) {
+    public FailureAnswers(
+            Path home, String step, String test, GradeReport.Failure failure, List<UnwrittenMethod> gaps) {
         this.home = home;
         this.step = step;
         this.test = test;
@@ -75,8 +76,7 @@ public final class FailureAnswers {
         FailureText.print(paragraphs, failure.messageText(), failure.firstMistake(), code);
         // Only randomized tests have a schedule. For them, the story is the list of faults.
         boolean hasEvents = failure.schedule() == null;
-        List<Text> story =
-                hasEvents ? Story.shortened(failure.storyTexts(), Folding.MAX_EVENTS) : failure.storyTexts();
+        List<Text> story = hasEvents ? Story.shortened(failure.storyTexts(), Folding.MAX_EVENTS) : failure.storyTexts();
         paragraphs.printAll(
                 Text.format(hasEvents ? "report.label-events" : "report.label-faults"),
                 story.stream()
@@ -88,7 +88,8 @@ public final class FailureAnswers {
     private void printRules(Paragraphs paragraphs) {
         List<Rule> rules = origin.map(FailureOrigin::rules).orElse(List.of());
         if (rules.isEmpty() && failure.property() != null) {
-            paragraphs.print(Text.format("report.label-rule"), failure.property().meaning());
+            paragraphs.print(
+                    Text.format("report.label-rule"), failure.property().meaning());
         }
         for (Rule rule : rules) {
             boolean isFirst = rule.equals(rules.getFirst());
@@ -105,9 +106,8 @@ public final class FailureAnswers {
 
     private void printWhere(Paragraphs paragraphs) {
         String label = Text.format("report.label-where");
-        for (Place place : code.filter(any -> origin.isPresent())
-                .map(CodeSummary::places)
-                .orElse(List.of())) {
+        for (Place place :
+                code.filter(any -> origin.isPresent()).map(CodeSummary::places).orElse(List.of())) {
             paragraphs.print(label, UntrustedText.printable(place.sentence()));
             paragraphs.printCode(
                     place.statement().stream().map(UntrustedText::printable).toList());
@@ -174,8 +174,8 @@ public final class FailureAnswers {
         }
         failure.firstMistake()
                 .filter(first -> first.event() > 0) // all steps before the first message or timer have the number 0
-                .ifPresent(first -> times.add(
-                        Text.format(countsCalls ? "report.mistake-in-call" : "report.mistake-in-event", first.event())));
+                .ifPresent(first -> times.add(Text.format(
+                        countsCalls ? "report.mistake-in-call" : "report.mistake-in-event", first.event())));
         return times;
     }
 }

@@ -26,12 +26,16 @@ record FailureOrigin(LabStep step, String test, List<Rule> rules) {
         Optional<LabTask> checked = LabTask.checkedBy(test);
         return rules.stream()
                 .filter(rule -> !rule.isGeneral())
-                .min(Comparator.comparing(rule -> checked.isEmpty() || !rule.task().equals(checked)));
+                .min(Comparator.comparing(
+                        rule -> checked.isEmpty() || !rule.task().equals(checked)));
     }
 
     /** The task that states the rule. If none does, the task whose check has failed, unless the rule is of another step. */
     private Optional<LabTask> task() {
-        boolean isOfOtherStep = mainRule().flatMap(Rule::step).filter(other -> !other.equals(step)).isPresent();
+        boolean isOfOtherStep = mainRule()
+                .flatMap(Rule::step)
+                .filter(other -> !other.equals(step))
+                .isPresent();
         return mainRule().flatMap(Rule::task).or(() -> LabTask.checkedBy(test).filter(any -> !isOfOtherStep));
     }
 
@@ -39,7 +43,8 @@ record FailureOrigin(LabStep step, String test, List<Rule> rules) {
     Text subject() {
         return task().map(task -> Text.of("tasks.of-step", task.step().name(), task.heading()))
                 .orElseGet(() -> Text.of(
-                        "tasks.step", mainRule().flatMap(Rule::step).orElse(step).name()));
+                        "tasks.step",
+                        mainRule().flatMap(Rule::step).orElse(step).name()));
     }
 
     /** The section to read. */

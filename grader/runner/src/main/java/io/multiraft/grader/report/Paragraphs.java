@@ -31,7 +31,11 @@ public record Paragraphs(PrintWriter out, int width) {
     /** Prints lines of code below a paragraph. Each keeps its own indentation. */
     public void printCode(List<String> lines) {
         for (String line : lines) {
-            String indent = " ".repeat(LABEL_WIDTH + CODE_INDENT + line.length() - line.stripLeading().length());
+            String indent = " "
+                    .repeat(LABEL_WIDTH
+                            + CODE_INDENT
+                            + line.length()
+                            - line.stripLeading().length());
             Columns.wrapped(line.strip(), Math.max(width / 3, width - indent.length()))
                     .forEach(part -> out.println(indent + part));
         }

@@ -118,8 +118,9 @@ public final class TextReport {
             commands.add(Text.of(failure.picture() == null ? "report.ask-for-hint" : "report.show-or-hint"));
         }
         LabTask.checkedBy(test.name())
-                .filter(task -> !checkedTasks.contains(task) && report.labs().stream().allMatch(this::namesTasksOf))
-                .ifPresent(task -> commands.add(Text.of("report.repeat-check", task.command())));
+                .filter(task ->
+                        !checkedTasks.contains(task) && report.labs().stream().allMatch(this::namesTasksOf))
+                .ifPresent(task -> commands.add(Text.of("report.repeat-check", task.number(), task.command())));
         return commands;
     }
 
@@ -168,8 +169,7 @@ public final class TextReport {
             return;
         }
         boolean hasPuzzles = LabStep.find(step.step()).isEmpty();
-        testLines.print(
-                step, test -> extent != Extent.SUMMARY || hasPuzzles || test.status() == Status.INCONCLUSIVE);
+        testLines.print(step, test -> extent != Extent.SUMMARY || hasPuzzles || test.status() == Status.INCONCLUSIVE);
         printBelowStep(CostText.lines(step.costs()));
         if (namesTasksOf(lab)) {
             printBelowStep(NextTaskText.afterTests(step));
@@ -213,7 +213,8 @@ public final class TextReport {
             if (report.labs().size() > 1) {
                 report.labs().forEach(this::printSum);
             }
-            out.println(TestLines.withPoints(Text.format("report.total"), report.score(), report.max(), report.bonus()));
+            out.println(
+                    TestLines.withPoints(Text.format("report.total"), report.score(), report.max(), report.bonus()));
         } else if (showsSums) {
             out.println(Text.format(
                     "report.total-without-points",

@@ -32,13 +32,14 @@ final class FailureAnalyses {
             for (Tally tally : Ordering.from(LONGEST_RUN_FIRST).sortedCopy(failed)) {
                 if (tally.lastOutcome() instanceof RunOutcome.FailedInRun outcome) {
                     ReportBudget budget = ReportBudget.sharedBy(failed.size());
-                    analyses.put(tally.test(), threads.submit(() -> reporter.analyse(tally.planned(), outcome, budget)));
+                    analyses.put(
+                            tally.test(), threads.submit(() -> reporter.analyse(tally.planned(), outcome, budget)));
                 }
             }
             Map<TestCase, Failure> results = new HashMap<>(Maps.transformValues(analyses, FutureResults::await));
             // these may end the worker process, so they run alone
-            failed.forEach(tally ->
-                    results.computeIfAbsent(tally.test(), any -> reporter.analyse(tally.planned(), tally.lastOutcome())));
+            failed.forEach(tally -> results.computeIfAbsent(
+                    tally.test(), any -> reporter.analyse(tally.planned(), tally.lastOutcome())));
             return results;
         } finally {
             threads.shutdownNow();

@@ -18,7 +18,8 @@ final class FirstFailureSearch {
     /** The {@code tests} are in the order of a report. Nothing runs yet. */
     FirstFailureSearch(List<PlannedTest> tests, Scheduler scheduler, RunSeeds seeds, Workers workers) {
         List<PlannedTest> byTask = tests.stream()
-                .sorted(Comparator.comparingInt(planned -> PrimaryFailure.taskOf(planned.test().name())))
+                .sorted(Comparator.comparingInt(
+                        planned -> PrimaryFailure.taskOf(planned.test().name())))
                 .toList();
         orderOfReport = tests.stream().map(PlannedTest::test).toList();
         orderOfRuns = byTask.stream().map(PlannedTest::test).toList();

@@ -111,7 +111,8 @@ public final class Grading {
         if (request.purpose().fallsBackOnReference()) {
             fallback.prepare(ofStep);
         }
-        List<Tally> counting = ofStep.stream().map(tally -> counting(tally, ofStep)).toList();
+        List<Tally> counting =
+                ofStep.stream().map(tally -> counting(tally, ofStep)).toList();
         tallies.addAll(counting);
         if (awaitsFirstFailure) {
             GradeReport soFar = reporter.report(tallies, List.of());
@@ -128,7 +129,9 @@ public final class Grading {
     private List<Tally> classified(List<Tally> ofStep) {
         List<Tally> all = new ArrayList<>(ofStep);
         if (request.purpose().runsChecks()
-                && request.selection().wholeSteps().contains(ofStep.getFirst().test().step())
+                && request.selection()
+                        .wholeSteps()
+                        .contains(ofStep.getFirst().test().step())
                 && !ofStep.stream().allMatch(tally -> tally.lastOutcome().hasPassed())) {
             all.addAll(TaskChecks.complete(ofStep, planner.catalogue(), this::runCheck));
         }
@@ -138,9 +141,11 @@ public final class Grading {
     }
 
     private Tally runCheck(TestCase test) {
-        return addedChecks.computeIfAbsent(test, any -> scheduler
-                .run(List.of(planner.plan(test)), request.seeds(), workers)
-                .getFirst());
+        return addedChecks.computeIfAbsent(
+                test,
+                any -> scheduler
+                        .run(List.of(planner.plan(test)), request.seeds(), workers)
+                        .getFirst());
     }
 
     private void reportUnlessReplaced(GradeReport.Test first, List<Tally> ofStep) {

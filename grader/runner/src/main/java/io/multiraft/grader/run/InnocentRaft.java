@@ -42,7 +42,8 @@ final class InnocentRaft {
         }
         return new RunOutcome.FailedInRun(
                         failed.totals(), failed.property(), failed.consequences(), facts, failed.run())
-                .with(failed.firstMistake().filter(mistake -> mistake.facts().parts().noneMatch(InnocentRaft::hasOnlyRulesOfRaft)));
+                .with(failed.firstMistake()
+                        .filter(mistake -> mistake.facts().parts().noneMatch(InnocentRaft::hasOnlyRulesOfRaft)));
     }
 
     private static boolean isInnocent(PlannedTest planned, String faultyLayer) {

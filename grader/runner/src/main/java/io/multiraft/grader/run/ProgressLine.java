@@ -27,7 +27,8 @@ public class ProgressLine implements GradingProgress {
             return;
         }
         lastUpdateNanos = now;
-        show(Text.of("run.runs-so-far", completed, total, String.format(Locale.ROOT, "%,d", events)).shown());
+        show(Text.of("run.runs-so-far", completed, total, String.format(Locale.ROOT, "%,d", events))
+                .shown());
     }
 
     /** Overwrites the line with spaces, because not every terminal understands the escape code that clears it. */

@@ -31,7 +31,8 @@ final class Reporter {
 
     /** The report with the analyses that have been made. It runs nothing. */
     GradeReport report(Collection<Tally> tallies, List<Text> notes) {
-        return new GradeReportBuilder(request.seeds().base(), request.selection().wholeSteps(), this::describe, compiler)
+        return new GradeReportBuilder(
+                        request.seeds().base(), request.selection().wholeSteps(), this::describe, compiler)
                 .build(tallies, notes);
     }
 
@@ -57,12 +58,14 @@ final class Reporter {
                 .filter(tally -> !analyses.containsKey(tally.test()))
                 .toList();
         request.pagesIfWritten()
-                .ifPresent(pages -> others.forEach(tally -> pages.delete(tally.test().name())));
+                .ifPresent(pages ->
+                        others.forEach(tally -> pages.delete(tally.test().name())));
         List<Tally> failed = others.stream()
                 .filter(tally -> tally.hasFailed() || tally.status() == GradeReport.Status.ERROR)
                 .toList();
         if (request.detail() == GradingRequest.Detail.FULL) {
-            analyses.putAll(FailureAnalyses.of(failed, failures, request.isolation().isPresent() ? 1 : request.jobs()));
+            analyses.putAll(
+                    FailureAnalyses.of(failed, failures, request.isolation().isPresent() ? 1 : request.jobs()));
         } else if (request.detail() == GradingRequest.Detail.FIRST_FAILURE) {
             failed.forEach(tally -> PostponedPage.of(tally.test(), request).store(request.pages()));
         }

@@ -70,8 +70,9 @@ final class Scheduler {
 
         /** Runs the {@code wanted} tests, but none that follows one of them which fails in the meantime. */
         void runUntilFailure(Predicate<TestCase> wanted) {
-            List<Tally> open =
-                    unfinished().stream().filter(tally -> wanted.test(tally.test())).toList();
+            List<Tally> open = unfinished().stream()
+                    .filter(tally -> wanted.test(tally.test()))
+                    .toList();
             runAll(
                     slices,
                     workers,

@@ -119,8 +119,12 @@ final class StepRun {
 
     /** The one of the {@code failed} tests that the screen shows after tests with these {@code statuses}. */
     private Optional<TestCase> shownAmong(
-            Map<TestCase, GradeReport> failed, StepStart start, List<GradeReport.Status> statuses, ProgressFile progress) {
-        Map<GradeReport.Test, TestCase> byResult = Maps.uniqueIndex(failed.keySet(), test -> resultOf(failed.get(test)));
+            Map<TestCase, GradeReport> failed,
+            StepStart start,
+            List<GradeReport.Status> statuses,
+            ProgressFile progress) {
+        Map<GradeReport.Test, TestCase> byResult =
+                Maps.uniqueIndex(failed.keySet(), test -> resultOf(failed.get(test)));
         return start.firstToFix(
                         List.copyOf(byResult.keySet()),
                         progress.tasksOf(tests.getFirst().step()))

@@ -118,7 +118,9 @@ final class WatchScreen {
                 failure.filter(shown -> shown.test().equals(test.name())).isPresent();
         shownHintLevels = isShown ? shownHintLevels : 0;
         failure = Optional.of(new Failure(
-                test.step(), test.name(), analyses.getOrDefault(test.name(), test).failure()));
+                test.step(),
+                test.name(),
+                analyses.getOrDefault(test.name(), test).failure()));
     }
 
     /** The tests of the step, in the order of a report. Any thread may call this. */

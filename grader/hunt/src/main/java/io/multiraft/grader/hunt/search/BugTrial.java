@@ -195,7 +195,8 @@ final class BugTrial {
                 failures.addAll(batch.parallelStream()
                         .flatMap(test -> failure(test, effort).stream())
                         .toList());
-                if (hasFailure() && (failures.stream().anyMatch(BugTrial::hasCrashed) || !isEasyToRead(primaryFailure()))) {
+                if (hasFailure()
+                        && (failures.stream().anyMatch(BugTrial::hasCrashed) || !isEasyToRead(primaryFailure()))) {
                     return false;
                 }
                 if (hasFailure() && !hadFailure && belongsToEarlierStep()) {
@@ -237,7 +238,9 @@ final class BugTrial {
             case RPC_BUDGET -> kind != TestKind.MODEL_BASED;
             default -> false;
         };
-        return !namesOnlyASymptom && StorySize.of(failure.result().failure()).isShort() && (rules.isEmpty() || rulesOfStep > 0);
+        return !namesOnlyASymptom
+                && StorySize.of(failure.result().failure()).isShort()
+                && (rules.isEmpty() || rulesOfStep > 0);
     }
 
     private Optional<BrokenRule> ruleOf(Failure failure) {

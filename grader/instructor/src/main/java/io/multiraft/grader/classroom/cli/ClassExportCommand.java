@@ -58,7 +58,8 @@ final class ClassExportCommand extends Subcommand {
     }
 
     private void requireUploadsThatFit(GradeTable table, ResultFolder results) {
-        long uploads = table.rows().stream().filter(ClassExportCommand::hasUpload).count();
+        long uploads =
+                table.rows().stream().filter(ClassExportCommand::hasUpload).count();
         if (format.describesOneUpload() && uploads > 1) {
             throw new IllegalArgumentException(
                     "Classroom 50 describes one submission in its environment variables, but " + results.root()

@@ -67,8 +67,8 @@ final class ClassSimilarCommand extends Subcommand {
         String behaviour = pair.comparedTraces() == 0
                 ? ""
                 : "  (same behaviour in " + pair.sameTraces() + " of " + pair.comparedTraces() + " tests)";
-        printLine(String.format(Locale.ROOT, "%3.0f%%  ", 100 * pair.similarity()) + who.apply(pair.first())
-                + "  and  " + who.apply(pair.second()) + behaviour);
+        printLine(String.format(Locale.ROOT, "%3.0f%%  ", 100 * pair.similarity()) + who.apply(pair.first()) + "  and  "
+                + who.apply(pair.second()) + behaviour);
         pair.places().stream()
                 .limit(MAX_PLACES)
                 .forEach(code -> printLine("      " + code.first() + "  =  " + code.second()));

@@ -41,7 +41,8 @@ record PrairieLearnResults(
                             false, null, Text.english("feedback.not-graded"), List.of(reason), null))
                     + "\n";
         }
-        List<Test> tests = report.lines().stream().map(PrairieLearnResults::test).toList();
+        List<Test> tests =
+                report.lines().stream().map(PrairieLearnResults::test).toList();
         boolean isOnlyBonus = grades.max() == 0 && report.outOf() > 0;
         String message = Text.english(
                 isOnlyBonus ? "feedback.bonus-points" : "feedback.points",

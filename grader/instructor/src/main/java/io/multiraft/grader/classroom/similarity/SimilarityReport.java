@@ -14,7 +14,8 @@ import java.util.List;
  * @param median the median similarity of all pairs; 0 if there are none
  * @param tooShort the submissions that have too little code to be compared
  */
-public record SimilarityReport(List<SimilarPair> mostSimilar, long comparedPairs, double median, List<String> tooShort) {
+public record SimilarityReport(
+        List<SimilarPair> mostSimilar, long comparedPairs, double median, List<String> tooShort) {
     /**
      * Compares the stored code of all submissions.
      *

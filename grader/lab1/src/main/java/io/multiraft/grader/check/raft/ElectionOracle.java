@@ -10,10 +10,15 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.ServerRole;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
+import io.multiraft.raft.rpc.AppendEntriesReply;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.InstallSnapshotReply;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +40,8 @@ final class ElectionOracle extends RaftOracle {
     /** The votes that each server has received, including duplicates and those of older terms. */
     private final Multiset<Address> receivedVotes = HashMultiset.create();
 
+    private final Set<Long> termsInReplies = new HashSet<>();
+
     ElectionOracle(ObservedGroup group, ReportedStatus status) {
         this.status = status;
         this.group = group;
@@ -47,11 +54,22 @@ final class ElectionOracle extends RaftOracle {
 
     @Override
     void onDelivered(Message message, RequestVoteRequest request, RequestVoteReply reply) {
+        termsInReplies.add(reply.getTerm());
         if (reply.getVoteGranted() && reply.getTerm() == request.getTerm()) {
             receivedVotes.add(message.to());
             votes.computeIfAbsent(new Candidacy(message.to(), request.getTerm()), key -> new TreeSet<>())
                     .add(message.from());
         }
+    }
+
+    @Override
+    void onDelivered(Message message, AppendEntriesRequest request, AppendEntriesReply reply) {
+        termsInReplies.add(reply.getTerm());
+    }
+
+    @Override
+    void onDelivered(Message message, InstallSnapshotRequest request, InstallSnapshotReply reply) {
+        termsInReplies.add(reply.getTerm());
     }
 
     @Override
@@ -89,7 +107,11 @@ final class ElectionOracle extends RaftOracle {
         boolean hasLedBefore = leaders.entrySet().stream()
                 .anyMatch(first ->
                         first.getKey() < term && first.getValue().from().equals(leader));
-        if (hasLedBefore && !votes.containsKey(new Candidacy(leader, term))) {
+        // otherwise it has raised the term itself, and its requests for votes are still waiting for the disk
+        boolean mayHaveAdoptedTerm = termsInReplies.contains(term)
+                || group.firstCandidateOf(term).isPresent()
+                || !leaders.get(term).from().equals(leader);
+        if (hasLedBefore && mayHaveAdoptedTerm && !votes.containsKey(new Candidacy(leader, term))) {
             return status.narrow(leader, facts, reported -> reported.getRole() == ServerRole.LEADER ? "1A.6" : "1A.13");
         }
         boolean mayHaveMiscounted = 1 + receivedVotes.count(leader) >= group.majority();

@@ -375,6 +375,9 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
         List<Text> facts = new ArrayList<>();
         facts.add(Text.of("shard-spec.not-settled", timeout / SECOND, latest, state.version(), lacksConfig)
                 .breaking(rulesOfStall(lacksConfig)));
+        if (state.version() < latest) {
+            facts.add(Text.of("shard-spec.version-lags", state.version(), latest));
+        }
         if (lacksConfig) {
             facts.add(describeOutgoingHandover());
             facts.add(test.delays.explainMissingConfig(group.addresses()));
