@@ -135,25 +135,25 @@ final class SimulatedHost {
         for (NodeEffect effect : ExperimentFailure.guard(address, () -> node.deliver(event, time.nowMicros()))) {
             if (effect instanceof NodeEffect.Write write) {
                 records += write.batch().operations().size();
-                addUncommitted(write);
-            } else {
-                carryOut(effect);
             }
+            carryOut(effect);
         }
         return machine.costs().eventMicros() + records * machine.costs().recordMicros();
     }
 
     private void carryOut(NodeEffect effect) {
-        if (effect instanceof NodeEffect.SetTimer timer) {
-            timers.set(timer.name(), time.nowMicros() + timer.delayMicros());
-        } else if (effect instanceof NodeEffect.CancelTimer timer) {
-            timers.cancel(timer.name());
-        } else if (effect instanceof NodeEffect.Call call) {
-            (call.beforeFsync() ? callsBeforeFsync : heldMessages)
-                    .add(new Message(call.to(), call.callId(), call.method(), call.payload()));
-        } else if (effect instanceof NodeEffect.Reply reply) {
-            Caller caller = pendingRequests.remove(reply.requestId());
-            heldMessages.add(new Message(caller.address(), caller.callId(), "", reply.payload()));
+        switch (effect) {
+            case NodeEffect.Write write -> addUncommitted(write);
+            case NodeEffect.SetTimer timer -> timers.set(timer.name(), time.nowMicros() + timer.delayMicros());
+            case NodeEffect.CancelTimer timer -> timers.cancel(timer.name());
+            case NodeEffect.Call call ->
+                (call.beforeFsync() ? callsBeforeFsync : heldMessages)
+                        .add(new Message(call.to(), call.callId(), call.method(), call.payload()));
+            case NodeEffect.Reply reply -> {
+                Caller caller = pendingRequests.remove(reply.requestId());
+                heldMessages.add(new Message(caller.address(), caller.callId(), "", reply.payload()));
+            }
+            case NodeEffect.TaskResult _, NodeEffect.Applied _, NodeEffect.Report _, NodeEffect.Traced _ -> {}
         }
     }
 
@@ -165,12 +165,13 @@ final class SimulatedHost {
     }
 
     private static int bytesOf(WriteBatch.Operation operation) {
-        if (operation instanceof WriteBatch.Put put) {
-            return put.key().size() + put.value().size();
-        } else if (operation instanceof WriteBatch.DeleteRange range) {
-            return range.from().size() + range.to().size();
-        }
-        return operation instanceof WriteBatch.Delete delete ? delete.key().size() : 0;
+        return switch (operation) {
+            case WriteBatch.Put put -> put.key().size() + put.value().size();
+            case WriteBatch.Delete delete -> delete.key().size();
+            case WriteBatch.DeleteRange range ->
+                range.from().size() + range.to().size();
+            case WriteBatch.Replace _ -> 0;
+        };
     }
 
     // ---- Output ----------------------------------------------------------------------------------------------------

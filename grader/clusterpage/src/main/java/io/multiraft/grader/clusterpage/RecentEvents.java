@@ -40,29 +40,32 @@ final class RecentEvents {
     }
 
     private void addRaftEvent(String name, RaftEvent event) {
-        if (event instanceof RaftEvent.BecameCandidate candidate) {
-            add("candidate", name, Text.of("clusterpage.event.candidate", name, candidate.term()));
-        } else if (event instanceof RaftEvent.BecameLeader leader) {
-            add("leader", name, Text.of("clusterpage.event.leader", name, leader.term()));
-        } else if (event instanceof RaftEvent.BecameFollower follower) {
-            add("follower", name, Text.of("clusterpage.event.follower", name, follower.term()));
-        } else if (event instanceof RaftEvent.GrantedVote vote) {
-            add("vote", name, Text.of("clusterpage.event.vote", name, vote.term()));
-        } else if (event instanceof RaftEvent.Truncated truncated) {
-            add("truncate", name, Text.of("clusterpage.event.truncated", name, truncated.fromIndex()));
-        } else if (event instanceof RaftEvent.InstalledSnapshot snapshot) {
-            add("snapshot", name, Text.of("clusterpage.event.snapshot", name, snapshot.lastIncludedIndex()));
+        switch (event) {
+            case RaftEvent.BecameCandidate candidate ->
+                add("candidate", name, Text.of("clusterpage.event.candidate", name, candidate.term()));
+            case RaftEvent.BecameLeader leader ->
+                add("leader", name, Text.of("clusterpage.event.leader", name, leader.term()));
+            case RaftEvent.BecameFollower follower ->
+                add("follower", name, Text.of("clusterpage.event.follower", name, follower.term()));
+            case RaftEvent.GrantedVote vote -> add("vote", name, Text.of("clusterpage.event.vote", name, vote.term()));
+            case RaftEvent.Truncated truncated ->
+                add("truncate", name, Text.of("clusterpage.event.truncated", name, truncated.fromIndex()));
+            case RaftEvent.InstalledSnapshot snapshot ->
+                add("snapshot", name, Text.of("clusterpage.event.snapshot", name, snapshot.lastIncludedIndex()));
+            case RaftEvent.RejectedVote _, RaftEvent.Committed _, RaftEvent.Compacted _ -> {}
         }
     }
 
     private void addShardEvent(ShardEvent event) {
-        if (event instanceof ShardEvent.FrozeBucket froze) {
-            addOnce(Text.of("clusterpage.event.froze", froze.gid(), froze.bucket(), froze.version()));
-        } else if (event instanceof ShardEvent.TookOverBucket took) {
-            addOnce(Text.of(
-                    "clusterpage.event.took-over", took.gid(), took.bucket(), took.previousGid(), took.version()));
-        } else if (event instanceof ShardEvent.DeletedFrozenCopy deleted) {
-            addOnce(Text.of("clusterpage.event.deleted", deleted.gid(), deleted.bucket(), deleted.version()));
+        switch (event) {
+            case ShardEvent.FrozeBucket froze ->
+                addOnce(Text.of("clusterpage.event.froze", froze.gid(), froze.bucket(), froze.version()));
+            case ShardEvent.TookOverBucket took ->
+                addOnce(Text.of(
+                        "clusterpage.event.took-over", took.gid(), took.bucket(), took.previousGid(), took.version()));
+            case ShardEvent.DeletedFrozenCopy deleted ->
+                addOnce(Text.of("clusterpage.event.deleted", deleted.gid(), deleted.bucket(), deleted.version()));
+            case ShardEvent.AdoptedConfig _ -> {}
         }
     }
 

@@ -30,21 +30,26 @@ record ServerActions(
     }
 
     private ActionResult perform(Action.OnServer action, Address server, String name) {
-        if (action instanceof Action.Crash) {
-            cluster.crash(server);
-            return report(Text.of("clusterpage.crashed", name));
-        } else if (action instanceof Action.Restart) {
-            return cluster.restart(server)
-                    ? report(Text.of("clusterpage.restarted", name))
-                    : ActionResult.failed(Text.of("clusterpage.already-runs", name));
-        } else if (action instanceof Action.Transfer) {
-            return transferTo(server, name).withCommand(commands.forCluster("group", "transfer", server.text()));
-        } else if (action instanceof Action.CutOff) {
-            conditions.cutOff(server);
-            return report(Text.of("clusterpage.cut-off", name));
-        }
-        conditions.reconnect(server);
-        return report(Text.of("clusterpage.reconnected", name));
+        return switch (action) {
+            case Action.Crash _ -> {
+                cluster.crash(server);
+                yield report(Text.of("clusterpage.crashed", name));
+            }
+            case Action.Restart _ ->
+                cluster.restart(server)
+                        ? report(Text.of("clusterpage.restarted", name))
+                        : ActionResult.failed(Text.of("clusterpage.already-runs", name));
+            case Action.Transfer _ ->
+                transferTo(server, name).withCommand(commands.forCluster("group", "transfer", server.text()));
+            case Action.CutOff _ -> {
+                conditions.cutOff(server);
+                yield report(Text.of("clusterpage.cut-off", name));
+            }
+            case Action.Reconnect _ -> {
+                conditions.reconnect(server);
+                yield report(Text.of("clusterpage.reconnected", name));
+            }
+        };
     }
 
     private ActionResult transferTo(Address server, String name) {

@@ -289,14 +289,12 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private void apply(WriteBatch.Operation operation) {
-        if (operation instanceof WriteBatch.Put put) {
-            set(PhysicalKey.of(getOrAssignNumber(put.keyspace()), put.key()), Optional.of(put.value()));
-        } else if (operation instanceof WriteBatch.Delete delete) {
-            delete(delete.keyspace(), delete.key());
-        } else if (operation instanceof WriteBatch.DeleteRange delete) {
-            deleteRange(delete.keyspace(), delete.from(), delete.to());
-        } else if (operation instanceof WriteBatch.Replace replace) {
-            replace(replace.target(), replace.source());
+        switch (operation) {
+            case WriteBatch.Put put ->
+                set(PhysicalKey.of(getOrAssignNumber(put.keyspace()), put.key()), Optional.of(put.value()));
+            case WriteBatch.Delete delete -> delete(delete.keyspace(), delete.key());
+            case WriteBatch.DeleteRange range -> deleteRange(range.keyspace(), range.from(), range.to());
+            case WriteBatch.Replace replace -> replace(replace.target(), replace.source());
         }
     }
 

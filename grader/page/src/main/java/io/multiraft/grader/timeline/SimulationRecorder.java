@@ -259,16 +259,15 @@ final class SimulationRecorder implements RunRecorder {
     @Override
     public void onScripted(SimNode node, Scripted action) {
         int lane = lane(node.address());
-        if (action instanceof Scripted.RaftLayer raft) {
-            nodeStates.get(lane).follow(raft);
-        } else if (action instanceof Scripted.Records records) {
-            storage.addKeysOfTest(records.keyPart());
-        } else if (action instanceof Scripted.Request request) {
-            code.ignoring(() -> recordStateSoFar(node));
-            names.observe(new Address(request.client()), request.content());
-            scriptedRequests.request(lane, request);
-        } else if (action instanceof Scripted.Result result) {
-            scriptedRequests.result(result);
+        switch (action) {
+            case Scripted.RaftLayer raft -> nodeStates.get(lane).follow(raft);
+            case Scripted.Records records -> storage.addKeysOfTest(records.keyPart());
+            case Scripted.Request request -> {
+                code.ignoring(() -> recordStateSoFar(node));
+                names.observe(new Address(request.client()), request.content());
+                scriptedRequests.request(lane, request);
+            }
+            case Scripted.Result result -> scriptedRequests.result(result);
         }
     }
 
@@ -301,29 +300,32 @@ final class SimulationRecorder implements RunRecorder {
 
     private void recordEffect(SimNode node, int lane, int eventIndex, NodeEffect effect) {
         Event event = events.get(eventIndex);
-        if (effect instanceof NodeEffect.SetTimer timer) {
-            eventThatSetTimer.put(new TimerKey(lane, timer.name()), eventIndex);
-        } else if (effect instanceof NodeEffect.Write write) {
-            storage.addWrite(event, write);
-        } else if (effect instanceof NodeEffect.Report report && report.detail() instanceof StateHash) {
-            storage.addKeysOfTest(""); // the whole state machine of lab 1 belongs to the test
-        } else if (effect instanceof NodeEffect.Applied applied) {
-            event.applied.add(applied.index() + ": " + protocol.command(node.address(), applied.command()));
-        } else if (effect instanceof NodeEffect.Call call) {
-            unsentMessages.add(lane, node.incarnation(), eventIndex, call);
-        } else if (effect instanceof NodeEffect.Reply reply) {
-            outputs.requestOf(node, reply).ifPresent(request -> unsentMessages.addReply(lane, eventIndex, request));
-        } else if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent clientEvent) {
-            ClientEvent.Called call = clientEvent instanceof ClientEvent.Returned returned
-                    ? returned.call()
-                    : (ClientEvent.Called) clientEvent;
-            event.mark(
-                    clientEvent instanceof ClientEvent.Called ? MarkKind.CALL : MarkKind.RESULT,
-                    names.describe(clientEvent));
-            names.observe(node.address(), clientEvent);
-            operations.observe(eventIndex, lane, clientEvent);
-            subjects.add(event, call.command());
+        switch (effect) {
+            case NodeEffect.SetTimer timer -> eventThatSetTimer.put(new TimerKey(lane, timer.name()), eventIndex);
+            case NodeEffect.Write write -> storage.addWrite(event, write);
+            // the whole state machine of lab 1 belongs to the test
+            case NodeEffect.Report report when report.detail() instanceof StateHash -> storage.addKeysOfTest("");
+            case NodeEffect.Applied applied ->
+                event.applied.add(applied.index() + ": " + protocol.command(node.address(), applied.command()));
+            case NodeEffect.Call call -> unsentMessages.add(lane, node.incarnation(), eventIndex, call);
+            case NodeEffect.Reply reply ->
+                outputs.requestOf(node, reply).ifPresent(request -> unsentMessages.addReply(lane, eventIndex, request));
+            case NodeEffect.Traced(ClientEvent clientEvent) -> recordClientEvent(node, lane, eventIndex, clientEvent);
+            case NodeEffect.CancelTimer _, NodeEffect.Report _, NodeEffect.TaskResult _, NodeEffect.Traced _ -> {}
         }
+    }
+
+    private void recordClientEvent(SimNode node, int lane, int eventIndex, ClientEvent clientEvent) {
+        Event event = events.get(eventIndex);
+        ClientEvent.Called call = clientEvent instanceof ClientEvent.Returned returned
+                ? returned.call()
+                : (ClientEvent.Called) clientEvent;
+        event.mark(
+                clientEvent instanceof ClientEvent.Called ? MarkKind.CALL : MarkKind.RESULT,
+                names.describe(clientEvent));
+        names.observe(node.address(), clientEvent);
+        operations.observe(eventIndex, lane, clientEvent);
+        subjects.add(event, call.command());
     }
 
     // ---- the middle of a long run ---------------------------------------------------------------------------------

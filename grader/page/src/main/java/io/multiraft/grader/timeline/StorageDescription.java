@@ -110,15 +110,13 @@ final class StorageDescription {
     }
 
     String of(WriteBatch.Operation operation) {
-        if (operation instanceof WriteBatch.Put put) {
-            return record(put.keyspace(), Map.entry(put.key(), put.value()));
-        } else if (operation instanceof WriteBatch.Delete delete) {
-            return Text.format("page.delete", delete.keyspace(), key(delete.key()));
-        } else if (operation instanceof WriteBatch.DeleteRange range) {
-            return Text.format("page.delete-range", range.keyspace(), key(range.from()), key(range.to()));
-        }
-        WriteBatch.Replace replace = (WriteBatch.Replace) operation;
-        return Text.format("page.replace", replace.target(), replace.source());
+        return switch (operation) {
+            case WriteBatch.Put put -> record(put.keyspace(), Map.entry(put.key(), put.value()));
+            case WriteBatch.Delete delete -> Text.format("page.delete", delete.keyspace(), key(delete.key()));
+            case WriteBatch.DeleteRange range ->
+                Text.format("page.delete-range", range.keyspace(), key(range.from()), key(range.to()));
+            case WriteBatch.Replace replace -> Text.format("page.replace", replace.target(), replace.source());
+        };
     }
 
     /** Leaves out a value that is binary or long. */

@@ -39,18 +39,15 @@ final class WriteText {
     }
 
     private void add(WriteBatch.Operation operation) {
-        if (operation instanceof WriteBatch.Put put) {
-            add(put.keyspace(), "put", describer.key(put.key()));
-        } else if (operation instanceof WriteBatch.Delete delete) {
-            add(delete.keyspace(), "delete", describer.key(delete.key()));
-        } else if (operation instanceof WriteBatch.DeleteRange range) {
-            boolean isWholeKeyspace = range.from().isEmpty() && range.to().isEmpty();
-            add(
-                    range.keyspace(),
-                    isWholeKeyspace ? Text.english("sim.delete-all") : Text.english("sim.delete-range"),
-                    isWholeKeyspace ? "" : describe(range));
-        } else if (operation instanceof WriteBatch.Replace replace) {
-            add(replace.target(), Text.english("sim.replaced-by"), replace.source());
+        switch (operation) {
+            case WriteBatch.Put put -> add(put.keyspace(), "put", describer.key(put.key()));
+            case WriteBatch.Delete delete -> add(delete.keyspace(), "delete", describer.key(delete.key()));
+            case WriteBatch.DeleteRange range
+            when range.from().isEmpty() && range.to().isEmpty() ->
+                add(range.keyspace(), Text.english("sim.delete-all"), "");
+            case WriteBatch.DeleteRange range ->
+                add(range.keyspace(), Text.english("sim.delete-range"), describe(range));
+            case WriteBatch.Replace replace -> add(replace.target(), Text.english("sim.replaced-by"), replace.source());
         }
     }
 

@@ -155,18 +155,19 @@ final class ConfigCommandRunner extends CommandOutput {
     }
 
     private int print(ConfigResult result, ConfigCommand command, Function<Config, String> format) {
-        if (result instanceof ConfigResult.Changed changed) {
-            return print(Text.format("cluster.new-version", changed.version()));
-        } else if (result instanceof ConfigResult.Found found) {
-            return print(format.apply(found.config()));
-        } else if (result instanceof ConfigResult.NoSuchVersion) {
-            return printError(
-                    Text.format("cluster.no-such-version", command.getQuery().getVersion()));
-        } else if (result instanceof ConfigResult.Refused refused) {
-            return printError(Text.format("cluster.change-refused", refused.message()));
-        }
-        String reason = ((ConfigResult.GaveUp) result).reason();
-        return printError(command.hasQuery() ? reason : Text.format("cluster.change-may-take-effect", reason));
+        return switch (result) {
+            case ConfigResult.Changed changed -> print(Text.format("cluster.new-version", changed.version()));
+            case ConfigResult.Found found -> print(format.apply(found.config()));
+            case ConfigResult.NoSuchVersion _ ->
+                printError(Text.format(
+                        "cluster.no-such-version", command.getQuery().getVersion()));
+            case ConfigResult.Refused refused -> printError(Text.format("cluster.change-refused", refused.message()));
+            case ConfigResult.GaveUp gaveUp ->
+                printError(
+                        command.hasQuery()
+                                ? gaveUp.reason()
+                                : Text.format("cluster.change-may-take-effect", gaveUp.reason()));
+        };
     }
 
     private int print(String text) {

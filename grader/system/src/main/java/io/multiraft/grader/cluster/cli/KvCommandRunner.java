@@ -40,30 +40,30 @@ final class KvCommandRunner extends CommandOutput {
     }
 
     private int print(KvResult result, Operation operation, String key) {
-        if (result instanceof KvResult.Done) {
-            return ExitCode.OK;
-        } else if (result instanceof KvResult.Found found) {
-            PrintStream out = System.out; // a byte stream, so that the value is printed unchanged
-            byte[] bytes = found.value().toByteArray();
-            out.write(bytes, 0, bytes.length);
-            if (printsNewline) {
-                out.println();
+        return switch (result) {
+            case KvResult.Done _ -> ExitCode.OK;
+            case KvResult.Found found -> printValue(found.value().toByteArray());
+            case KvResult.NoSuchKey _ -> printError(Text.format("cluster.no-such-key", key));
+            case KvResult.TooLarge tooLarge -> {
+                printNotice(Text.format("cluster.too-large", tooLarge.limitBytes()));
+                yield ExitCode.CANNOT_START;
             }
-            if (out.checkError()) { // also flushes
-                return printError(Text.format("cluster.output-failed"));
-            }
-            return ExitCode.OK;
-        } else if (result instanceof KvResult.NoSuchKey) {
-            return printError(Text.format("cluster.no-such-key", key));
-        } else if (result instanceof KvResult.TooLarge tooLarge) {
-            printError(Text.format("cluster.too-large", tooLarge.limitBytes()));
-            return ExitCode.CANNOT_START;
+            case KvResult.GaveUp gaveUp ->
+                printError(
+                        operation == Operation.GET
+                                ? Text.format("cluster.read-timed-out", connection.timeoutSeconds(), gaveUp.reason())
+                                : Text.format("cluster.write-timed-out", connection.timeoutSeconds(), gaveUp.reason()));
+        };
+    }
+
+    private int printValue(byte[] value) {
+        PrintStream out = System.out; // a byte stream, so that the value is printed unchanged
+        out.write(value, 0, value.length);
+        if (printsNewline) {
+            out.println();
         }
-        String reason = ((KvResult.GaveUp) result).reason();
-        return printError(
-                operation == Operation.GET
-                        ? Text.format("cluster.read-timed-out", connection.timeoutSeconds(), reason)
-                        : Text.format("cluster.write-timed-out", connection.timeoutSeconds(), reason));
+        boolean hasFailed = out.checkError(); // also flushes
+        return hasFailed ? printError(Text.format("cluster.output-failed")) : ExitCode.OK;
     }
 
     private int printError(String line) {

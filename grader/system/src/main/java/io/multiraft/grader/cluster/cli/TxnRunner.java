@@ -38,34 +38,32 @@ final class TxnRunner extends CommandOutput {
     }
 
     private int print(TxnResult result, List<TxnOperation> operations) {
-        if (result instanceof TxnResult.Committed committed) {
-            return printReads(operations, committed.values().iterator());
-        } else if (result instanceof TxnResult.ConditionFailed failed) {
-            TxnOperation condition = operations.get(failed.position());
-            return printFailure(
-                    "condition-failed",
-                    Text.of(
-                            condition.hasValue() ? "cluster.txn-other-value" : "cluster.txn-key-exists",
-                            failed.position() + 1,
-                            JsonLine.formatKey(condition.getKey())));
-        } else if (result instanceof TxnResult.Aborted aborted) {
-            return printFailure("aborted", Text.of("cluster.txn-aborted", aborted.reason()));
-        } else if (result instanceof TxnResult.Unknown unknown) {
-            return printFailure("unknown", Text.of("cluster.txn-unknown", unknown.reason()));
-        }
-        printFailure("refused", reasonOfRefusal(result));
-        return ExitCode.CANNOT_START;
+        return switch (result) {
+            case TxnResult.Committed committed ->
+                printReads(operations, committed.values().iterator());
+            case TxnResult.ConditionFailed failed -> {
+                TxnOperation condition = operations.get(failed.position());
+                yield printFailure(
+                        "condition-failed",
+                        Text.of(
+                                condition.hasValue() ? "cluster.txn-other-value" : "cluster.txn-key-exists",
+                                failed.position() + 1,
+                                JsonLine.formatKey(condition.getKey())));
+            }
+            case TxnResult.Aborted aborted -> printFailure("aborted", Text.of("cluster.txn-aborted", aborted.reason()));
+            case TxnResult.Unknown unknown -> printFailure("unknown", Text.of("cluster.txn-unknown", unknown.reason()));
+            case TxnResult.TooLarge tooLarge ->
+                printRefusal(Text.of(
+                        tooLarge.limitBytes() >= Transaction.MAX_BYTES ? "cluster.txn-too-large" : "cluster.too-large",
+                        tooLarge.limitBytes()));
+            case TxnResult.TooManyOperations tooMany -> printRefusal(Text.of("cluster.txn-too-long", tooMany.limit()));
+            case TxnResult.Unsupported unsupported -> printRefusal(RepositoryClients.explain(unsupported));
+        };
     }
 
-    private static Text reasonOfRefusal(TxnResult result) {
-        if (result instanceof TxnResult.TooLarge tooLarge) {
-            return Text.of(
-                    tooLarge.limitBytes() >= Transaction.MAX_BYTES ? "cluster.txn-too-large" : "cluster.too-large",
-                    tooLarge.limitBytes());
-        }
-        return result instanceof TxnResult.TooManyOperations tooMany
-                ? Text.of("cluster.txn-too-long", tooMany.limit())
-                : RepositoryClients.explain((TxnResult.Unsupported) result);
+    private int printRefusal(Text reason) {
+        printFailure("refused", reason);
+        return ExitCode.CANNOT_START;
     }
 
     private int printReads(List<TxnOperation> operations, Iterator<Optional<ByteString>> values) {
