@@ -18,7 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/** The values that a report shows for the reference are those that a grading of the reference measures. */
+/**
+ * The values that a report shows for the reference are those that a grading of the reference measures. {@code -Dsteps=4.}
+ * selects steps by a regular expression.
+ */
 @Tag("release")
 class ReferenceCostsTest {
     private static final Path FILE =
@@ -31,7 +34,9 @@ class ReferenceCostsTest {
     private Path folder;
 
     static Stream<String> steps() {
-        return LabStep.REQUIRED.stream().map(LabStep::name);
+        return LabStep.REQUIRED.stream()
+                .map(LabStep::name)
+                .filter(step -> step.matches(System.getProperty("steps", ".*")));
     }
 
     @ParameterizedTest
