@@ -122,10 +122,12 @@ final class Lab2ClientTests {
 
     @Graded(step = "2B", points = 1, rules = "2B.18", runs = 3)
     void aLateReplyToAnEarlierCommandIsIgnored(KvTrial trial) {
-        List<ClientStep> steps = Cases.concat(
-                List.of(EXECUTE, new AwaitAttempts(2), OK, REACTION),
-                List.of(EXECUTE, FIRST_ATTEMPT, lateReply(ErrorCode.OK, Hint.NOBODY), REACTION, OK));
-        trial.runClientSteps(COMPLETE, /* servers= */ 3, OPTIONS, steps);
+        for (ClientStep next : List.of(EXECUTE, new ClientStep.ExecuteAgain())) {
+            List<ClientStep> steps = Cases.concat(
+                    List.of(EXECUTE, new AwaitAttempts(2), OK, REACTION),
+                    List.of(next, FIRST_ATTEMPT, lateReply(ErrorCode.OK, Hint.NOBODY), REACTION, OK));
+            trial.runClientSteps(COMPLETE, /* servers= */ 3, OPTIONS, steps);
+        }
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.14", runs = 2)
