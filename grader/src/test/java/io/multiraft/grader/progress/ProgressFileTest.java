@@ -177,12 +177,12 @@ class ProgressFileTest {
     void theHintOfAFailureIsRememberedUnlessALaterReleaseHasDroppedIt() throws IOException {
         TestCase test = testsOf("1A").get(0);
         new ProgressFile(home).recordResults(report("mine", List.of(result(test, Status.FAILED))));
-        assertThat(new ProgressFile(home).hintFor(test).orElseThrow().levels())
+        assertThat(new ProgressFile(home).hintFor(test).orElseThrow().paragraphs())
                 .startsWith(Text.format("hints.out-of-memory.question"));
 
         Path file = home.resolve(".lab/progress.json");
         Files.writeString(file, Files.readString(file).replace("hints.out-of-memory", "hints.dropped"));
-        assertThat(new ProgressFile(home).hintFor(test).orElseThrow().levels())
+        assertThat(new ProgressFile(home).hintFor(test).orElseThrow().paragraphs())
                 .startsWith(Text.format("hints.crash.question"));
     }
 

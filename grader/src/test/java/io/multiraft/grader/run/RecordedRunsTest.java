@@ -177,18 +177,18 @@ class RecordedRunsTest {
     }
 
     @Test
-    void replayNamesTheStudentsOwnMethodsAndTheLastHintPicksNoneOfThem() {
+    void replayAndTheLastHintNameTheStudentsOwnMethodsThatHaveRun() {
         GradeReport.Failure failure = failureOf(
                 text -> text.replace(VOTE, "").replaceAll("(?<!\\.)\\brequestVote\\b", "onBallot"),
                 WorkerPool.FAST_START_OPTIONS);
         Hint hint = Hints.forFinding(failure.finding(), VOTE_TEST.step(), VOTE_TEST.name());
-        HintText text = HintText.forFailure(
-                home, home, hint, Optional.empty(), VOTE_TEST.name(), Text.EMPTY, failure.property());
-
-        assertThat(text.levels().getLast()).doesNotContain("onBallot", "requestVote");
-        assertThat(text.place()).isEmpty();
         CodeSummary summary =
                 CodeSummary.readBeside(home.resolve(failure.picture())).orElseThrow();
+        HintText text = HintText.forFailure(
+                hint, List.of(), Optional.empty(), VOTE_TEST.step(), VOTE_TEST.name(), Optional.of(summary));
+
+        assertThat(String.join("\n", text.paragraphs())).doesNotContain("onBallot", "requestVote");
+        assertThat(String.join("\n", text.lines())).contains("onBallot").doesNotContain("requestVote");
         assertThat(String.join("\n", new CodeText(summary).linesOf(1)))
                 .containsPattern("RaftNode.java:\\d+ +return grantVote\\(candidate\\);\n +→ replies to n");
     }
