@@ -24,7 +24,7 @@ class EnforcedRulesTest {
     private static final Method OWN_TEST = ReflectionSupport.findMethod(OwnTest.class, "run", ConfigTrial.class)
             .orElseThrow();
 
-    private abstract static class OwnTest {
+    abstract static class OwnTest {
         @Graded(step = "3A", points = 1)
         abstract void run(ConfigTrial trial);
     }
