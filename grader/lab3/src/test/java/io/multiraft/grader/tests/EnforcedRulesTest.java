@@ -10,19 +10,17 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /** In which tests wasted work is a violation. */
 class EnforcedRulesTest {
-    private static final Method BUILT_IN_TEST = ReflectionSupport.findMethod(
-                    ReflectionSupport.tryToLoadClass("io.multiraft.grader.tests.lab3.Lab3RebalanceTests")
-                            .toOptional()
-                            .orElseThrow(),
-                    "theResultDoesNotDependOnTheOrderOfTheGroups",
-                    ConfigTrial.class)
-            .orElseThrow();
-    private static final Method OWN_TEST = ReflectionSupport.findMethod(OwnTest.class, "run", ConfigTrial.class)
-            .orElseThrow();
+    private final Method builtInTest;
+    private final Method ownTest;
+
+    EnforcedRulesTest() throws ReflectiveOperationException {
+        builtInTest = Class.forName("io.multiraft.grader.tests.lab3.Lab3RebalanceTests")
+                .getDeclaredMethod("theResultDoesNotDependOnTheOrderOfTheGroups", ConfigTrial.class);
+        ownTest = OwnTest.class.getDeclaredMethod("run", ConfigTrial.class);
+    }
 
     abstract static class OwnTest {
         @Graded(step = "3A", points = 1)
@@ -39,7 +37,7 @@ class EnforcedRulesTest {
 
     @Test
     void aTestThatListsRulesEnforcesOnlyThese() {
-        for (Method test : List.of(BUILT_IN_TEST, OWN_TEST)) {
+        for (Method test : List.of(builtInTest, ownTest)) {
             assertThatThrownBy(() -> swapTwoBucketsIn(test, "3A.1 3A.2")).isInstanceOf(Violation.class);
             assertThatCode(() -> swapTwoBucketsIn(test, "3A.1 3A.4")).doesNotThrowAnyException();
         }
@@ -47,12 +45,12 @@ class EnforcedRulesTest {
 
     @Test
     void aUsersTestWithoutRulesEnforcesAll() {
-        assertThatThrownBy(() -> swapTwoBucketsIn(OWN_TEST, "")).isInstanceOf(Violation.class);
+        assertThatThrownBy(() -> swapTwoBucketsIn(ownTest, "")).isInstanceOf(Violation.class);
     }
 
     @Test
     void aBuiltInTestWithoutRulesToleratesWastedWorkOnlyWhileItRuns() {
-        swapTwoBucketsIn(BUILT_IN_TEST, "");
+        swapTwoBucketsIn(builtInTest, "");
 
         assertThatThrownBy(EnforcedRulesTest::swapTwoBuckets).isInstanceOf(Violation.class);
     }
