@@ -188,7 +188,9 @@ class RecordedRunsTest {
                 hint, List.of(), Optional.empty(), VOTE_TEST.step(), VOTE_TEST.name(), Optional.of(summary));
 
         assertThat(String.join("\n", text.paragraphs())).doesNotContain("onBallot", "requestVote");
-        assertThat(String.join("\n", text.lines())).contains("onBallot").doesNotContain("requestVote");
+        assertThat(String.join("\n", text.lines()))
+                .contains("RaftNode.onBallot")
+                .doesNotContain("RaftNode.requestVote");
         assertThat(String.join("\n", new CodeText(summary).linesOf(1)))
                 .containsPattern("RaftNode.java:\\d+ +return grantVote\\(candidate\\);\n +→ replies to n");
     }
