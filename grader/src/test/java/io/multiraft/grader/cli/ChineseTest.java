@@ -87,7 +87,7 @@ class ChineseTest {
         LabCommand english = grade("en");
         LabCommand chinese = grade("zh");
 
-        assertThat(chinese.out()).contains("VOTE_ONCE", "docs/zh/lab1-raft.md#1a");
+        assertThat(chinese.out()).contains("1A.9", "docs/zh/lab1-raft.md#1a");
         assertChineseWithTheSameJson(chinese, english);
         GradeReport.Failure stored = Json.read(folder.resolve("en.json"), GradeReport.class)
                 .allTests()

@@ -124,8 +124,11 @@ class LabTest {
         assertThat(lab.exitCode()).isEqualTo(ExitCode.CANNOT_START);
         assertThat(lab.err()).isEmpty();
         assertThat(lab.out().lines()).hasSizeLessThanOrEqualTo(40).allMatch(line -> line.length() <= 100);
-        assertThat(lab.out()).contains(Lab.commandLine().getSubcommands().keySet());
-        assertThat(LabCommand.run("--help").out()).isEqualTo(lab.out());
+        assertThat(lab.out()).contains("./lab watch", "./lab --help also lists");
+
+        String help = LabCommand.run("--help").out();
+        assertThat(help.lines()).hasSizeLessThanOrEqualTo(40).allMatch(line -> line.length() <= 100);
+        assertThat(help).contains(Lab.commandLine().getSubcommands().keySet());
     }
 
     @Test
@@ -161,7 +164,7 @@ class LabTest {
         LabCommand replay = LabCommand.run("replay");
         assertThat(replay.exitCode()).isEqualTo(ExitCode.FAILURE);
         assertThat(replay.out()).contains("# test electionsUnderRandomFaults", "it does not work");
-        assertThat(LabCommand.run("hint", "electionsUnderRandomFaults").out()).contains("CRASH", "1 of 3");
+        assertThat(LabCommand.run("hint", "electionsUnderRandomFaults").out()).contains("exception", "1 of 3");
         assertThat(LabCommand.run("show", "--print").out()).contains("electionsUnderRandomFaults");
         String title = RunFixture.test("electionsUnderRandomFaults").title();
         assertThat(LabCommand.run("show", "--print", title).out()).contains("electionsUnderRandomFaults");

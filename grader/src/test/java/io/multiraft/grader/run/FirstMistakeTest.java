@@ -58,10 +58,8 @@ class FirstMistakeTest {
 
         GradeReport.Failure full = bug.failure;
         assertThat(bug.analyseBriefly().failure.mistake()).isEqualTo(full.mistake());
-        assertThat(bug.report())
-                .containsPattern("what +g2")
-                .containsPattern("rule .*4B.11")
-                .containsPattern("hint +Which line has changed this key");
+        assertThat(bug.report()).containsPattern("what +g2").containsPattern("rule .*4B.11");
+        assertThat(bug.failure.shownHint()).startsWith("Which line has changed this key");
         assertThat(bug.analyseInIsolation().firstMistake()).isEqualTo(full.firstMistake());
         String json = Json.toSingleLine(full);
         assertThat(Json.parse(json, JsonNode.class).at("/mistake/kind").asString())

@@ -57,8 +57,17 @@ public record CodeText(CodeSummary summary) {
 
     private List<String> linesOf(List<EventCode.Call> calls, int maxDepth) {
         List<String> lines = new ArrayList<>();
-        calls.stream().filter(call -> call.depth() <= maxDepth || call.main()).forEach(call -> addCall(call, lines));
+        calls.stream()
+                .filter(call -> call.depth() <= maxDepth || hasPlace(call))
+                .forEach(call -> addCall(call, lines));
         return lines;
+    }
+
+    /** Whether {@code call} has run a line that the report names. */
+    private boolean hasPlace(EventCode.Call call) {
+        String path = summary.methodOf(call).path();
+        return summary.places().stream()
+                .anyMatch(place -> place.path().equals(path) && call.ran().contains(place.line()));
     }
 
     private static List<String> printable(List<String> lines) {

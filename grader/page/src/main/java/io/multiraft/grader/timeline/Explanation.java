@@ -98,14 +98,16 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
                 : this;
     }
 
-    /** Marks the event of the {@code places}, and lets the panel scroll to them. */
+    /** Marks the event of the {@code places}, and scrolls to them unless other lines are chosen for it. */
     Explanation at(List<PlaceFinder.Found> places) {
         if (places.isEmpty()) {
             return this;
         }
         int event = places.getFirst().event();
         Map<Integer, List<CallLine>> lines = new HashMap<>(mainLines);
-        lines.put(event, places.stream().map(PlaceFinder.Found::line).toList());
+        if (lines.getOrDefault(event, List.of()).isEmpty()) {
+            lines.put(event, places.stream().map(PlaceFinder.Found::line).toList());
+        }
         return new Explanation(timeline, lines, round).alsoMarking(List.of(event));
     }
 

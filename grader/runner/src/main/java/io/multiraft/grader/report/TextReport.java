@@ -120,7 +120,7 @@ public final class TextReport {
         LabTask.checkedBy(test.name())
                 .filter(task ->
                         !checkedTasks.contains(task) && report.labs().stream().allMatch(this::namesTasksOf))
-                .ifPresent(task -> commands.add(Text.of("report.repeat-check", task.number(), task.command())));
+                .ifPresent(task -> commands.add(Text.of("report.repeat-check", task.command())));
         return commands;
     }
 
