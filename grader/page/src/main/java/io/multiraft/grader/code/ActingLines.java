@@ -107,7 +107,10 @@ public record ActingLines(RecordedCode code, MethodSources sources, int bucket) 
                 .findFirst();
     }
 
-    /** Of {@code line} and those that have led to it, the innermost one behind a condition, or else the innermost own one. */
+    /**
+     * Of {@code line} and its callers in the code of the student, the innermost one that runs only under a condition.
+     * If there is none, it is the innermost one of all.
+     */
     private Optional<CallLine> deciding(CallLine line) {
         List<CallLine> own = withCallers(line).stream()
                 .filter(each -> sources.isOwn(each.call()))

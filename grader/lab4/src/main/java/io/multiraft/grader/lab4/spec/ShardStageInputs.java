@@ -268,7 +268,7 @@ public final class ShardStageInputs {
         add(TOGGLE_COMMITS, ALL_JOIN, AWAIT_PROPOSAL, Wait.FOR_TIMEOUT, ELECT_SERVER, AWAIT_PROPOSAL);
         add(TOGGLE_COMMITS, new Outage(Unavailable.CONFIG_SERVER, 20), ALL_JOIN, AWAIT_PROPOSAL);
         add(TOGGLE_COMMITS, LIMIT_QUERIES);
-        // neither an outage nor an election may leave a second series of polls behind
+        // neither an outage nor an election may start a second series of polls
         ShardStep elections = steps(Collections.nCopies(6, steps(ELECT_OTHER, ELECT_SERVER, Wait.FOR_CONFIG_POLL)));
         add(TOGGLE_COMMITS, new Outage(Unavailable.CONFIG_SERVER, 20), elections, Wait.FOR_TIMEOUT, LIMIT_QUERIES);
     }
