@@ -19,28 +19,28 @@
     <module>lab2-kv</module>
     <module>lab3-configserver</module>
     <module>lab4-shardkv</module>
-    <module>grader/host</module>
-    <module>grader/testing</module>
-    <module>grader/text</module>
-    <module>grader/simulator</module>
-    <module>grader/platform</module>
-    <module>grader/loader</module>
-    <module>grader/kit</module>
+    <module>grader/servers/host</module>
+    <module>grader/engine/testing</module>
+    <module>grader/engine/text</module>
+    <module>grader/engine/simulator</module>
+    <module>grader/engine/platform</module>
+    <module>grader/engine/loader</module>
+    <module>grader/engine/kit</module>
     <module>grader/lab1</module>
     <module>grader/lab2</module>
     <module>grader/lab3</module>
     <module>grader/lab4</module>
-    <module>grader/page</module>
-    <module>grader/runner</module>
-    <module>grader/client</module>
-    <module>grader/system</module>
-    <module>grader/clusterpage</module>
-    <module>grader/bench</module>
-    <module>grader/mutants</module>
-    <module>grader/hunt</module>
-    <module>grader/submission</module>
-    <module>grader/explore</module>
-    <module>grader/instructor</module>
+    <module>grader/engine/page</module>
+    <module>grader/engine/runner</module>
+    <module>grader/servers/client</module>
+    <module>grader/cluster/system</module>
+    <module>grader/cluster/clusterpage</module>
+    <module>grader/cluster/bench</module>
+    <module>grader/engine/mutants</module>
+    <module>grader/exercises/hunt</module>
+    <module>grader/course/submission</module>
+    <module>grader/exercises/explore</module>
+    <module>grader/course/instructor</module>
     <module>grader</module>
   </modules>
 
@@ -517,7 +517,7 @@
         <lab.test.tags>any() | none()</lab.test.tags>
         <lab.test.inCopy>false</lab.test.inCopy>
         <lab.test.seconds>14400</lab.test.seconds>
-        <!-- Only one module has the test. The module grader/testing rejects a name that no module has. -->
+        <!-- Only one module has the test. The module grader/engine/testing rejects a name that no module has. -->
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>

@@ -203,7 +203,7 @@
                 <!-- The label of each rule, and the head of each message that names rules; see Handout and Catalogue. -->
                 <concat destfile="${rules}" encoding="UTF-8" outputencoding="UTF-8" fixlastline="true">
                   <fileset dir="../docs" includes="lab*.md warm-up.md programming-model.md" />
-                  <fileset dir="." includes="src/main/**/text/*.properties */src/main/**/text/*.properties" excludes="**/*_zh.properties" />
+                  <fileset dir="." includes="src/main/**/text/*.properties */src/main/**/text/*.properties */*/src/main/**/text/*.properties" excludes="**/*_zh.properties" />
                   <filterchain>
                     <tokenfilter>
                       <filetokenizer />
@@ -218,12 +218,12 @@
                 </concat>
                 <copy file="${rules}" todir="${hashed}/public" />
                 <copy todir="${hashed}/public" encoding="UTF-8" includeemptydirs="false">
-                  <fileset dir=".." includes="pom.xml lab?-*/src/main/ grader/src/main/ grader/*/src/main/">
+                  <fileset dir=".." includes="pom.xml lab?-*/src/main/ grader/src/main/ grader/*/src/main/ grader/*/*/src/main/">
                     <exclude name="lab?-*/src/main/java/io/multiraft/lab?/" />
-                    <exclude name="grader/testing/" />
-                    <exclude name="grader/instructor/" />
-                    <exclude name="grader/bench/" />
-                    <exclude name="grader/clusterpage/" />
+                    <exclude name="grader/engine/testing/" />
+                    <exclude name="grader/course/instructor/" />
+                    <exclude name="grader/cluster/bench/" />
+                    <exclude name="grader/cluster/clusterpage/" />
                     <exclude name="**/grader/tests/hidden/" />
                     <patternset refid="without-words" />
                   </fileset>
@@ -231,7 +231,7 @@
                 </copy>
                 <!-- The reference decides points, too, because it is the lower layer of a given or faulty lab. -->
                 <copy todir="${hashed}/hidden" encoding="UTF-8" includeemptydirs="false">
-                  <fileset dir=".." includes="pom.xml solutions/src/main/ grader/src/main/**/tests/hidden/ grader/*/src/main/**/tests/hidden/">
+                  <fileset dir=".." includes="pom.xml solutions/src/main/ grader/src/main/**/tests/hidden/ grader/*/src/main/**/tests/hidden/ grader/*/*/src/main/**/tests/hidden/">
                     <patternset refid="without-words" />
                   </fileset>
                   <filterchain refid="without-comments" />

@@ -50,7 +50,7 @@
         <include>solutions/*.md</include>
         <include>solutions/src/main/**</include>
         <include>grader/README*.md</include>
-        <include>grader/host/src/main/**</include>
+        <include>grader/servers/host/src/main/**</include>
         <include>grader/points.properties</include>
         <include>grader/puzzles/**</include>
         <include>grader/lab?/src/test/mutants/**</include>
@@ -69,7 +69,7 @@
     </fileSet>
     <!-- for ./lab tests NAME with the option that prints the source -->
     <fileSet>
-      <directory>${project.basedir}/kit/src/main/java</directory>
+      <directory>${project.basedir}/engine/kit/src/main/java</directory>
       <outputDirectory>grader/sources</outputDirectory>
       <includes>
         <include>io/multiraft/grader/tests/**</include>

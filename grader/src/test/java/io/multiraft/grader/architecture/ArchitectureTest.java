@@ -166,7 +166,7 @@ class ArchitectureTest {
     }
 
     private static boolean isIn(String modules, JavaClass type) {
-        String location = ".*/(grader/|lib/(grader-)?)(" + modules + ")[/-].*";
+        String location = ".*/(grader/(\\w+/)?|lib/(grader-)?)(" + modules + ")[/-].*";
         return type.getSource().stream()
                 .anyMatch(source -> source.getUri().toString().matches(location));
     }

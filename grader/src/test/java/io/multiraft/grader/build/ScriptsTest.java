@@ -28,7 +28,7 @@ class ScriptsTest {
                 git init -q . && echo '/calls*\n/broken\ntarget\n/jdk\n/.lab' >.gitignore
                 mkdir -p .ci target/surefire-reports grader/lab1/src/test/mutants grader/lab1/src/test/variants
                 cp "$0/.ci/release" "$0/.ci/no-skips" "$0/.ci/slowest" .ci
-                mkdir -p docs grader/{kit,lab2,system}/src/main
+                mkdir -p docs grader/{engine/kit,lab2,cluster/system}/src/main
                 for n in 1 2; do
                   course=grader/lab$n/src/main/resources/io/multiraft/grader/course
                   mkdir -p $course && echo "classSchedules = ${n}00" >$course/lab.toml
@@ -81,13 +81,13 @@ class ScriptsTest {
         assertThat(run(1, "touch broken" + both)).contains("mutants-lab1: has passed before", "failed: mutants-lab2;");
         assertThat(run(0, "rm broken" + both)).contains("mutants-lab2: passed");
 
-        assertThat(run(0, "touch docs/a.md grader/system/src/main/A.java; git add ." + both))
+        assertThat(run(0, "touch docs/a.md grader/cluster/system/src/main/A.java; git add ." + both))
                 .contains("lab1: has passed before", "lab2: has passed before");
         assertThat(run(0, "touch grader/lab2/src/main/A.java" + both))
                 .contains("lab1: has passed before", "lab2: passed");
         assertThat(run(0, "echo >grader/lab1/src/test/mutants/m10.patch" + both))
                 .contains("lab1: passed", "lab2: has passed before");
-        assertThat(run(0, "touch grader/kit/src/main/A.java" + both)).contains("lab1: passed", "lab2: passed");
+        assertThat(run(0, "touch grader/engine/kit/src/main/A.java" + both)).contains("lab1: passed", "lab2: passed");
     }
 
     @Test
@@ -114,7 +114,7 @@ class ScriptsTest {
 
     @Test
     void anEditOfCodeUnderTestOutdatesTheJobIsolation() throws Exception {
-        String file = run(0, "cd \"$0\" && find grader/*/src/main -name CodeUnderTest.java")
+        String file = run(0, "cd \"$0\" && find grader/engine/*/src/main -name CodeUnderTest.java")
                 .strip();
         FileAccess.write(folder.resolve(file), "");
         run(0, FAKE_MAVEN + ".ci/release isolation");
@@ -141,7 +141,7 @@ class ScriptsTest {
         String builds = "; grep -c skipTests calls";
         assertThat(run(0, FAKE_MAVEN + ".ci/release tests terms; .ci/release servers" + builds))
                 .endsWith("\n1\n");
-        assertThat(run(0, "touch grader/kit/src/main/A.java; .ci/release terms servers" + builds))
+        assertThat(run(0, "touch grader/engine/kit/src/main/A.java; .ci/release terms servers" + builds))
                 .endsWith("\n2\n");
     }
 

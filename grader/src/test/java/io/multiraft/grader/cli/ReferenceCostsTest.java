@@ -24,8 +24,8 @@ import tools.jackson.databind.JsonNode;
  */
 @Tag("release")
 class ReferenceCostsTest {
-    private static final Path FILE =
-            LabHome.path().resolve("grader/runner/src/main/resources/io/multiraft/grader/report/reference-costs.json");
+    private static final Path FILE = LabHome.path()
+            .resolve("grader/engine/runner/src/main/resources/io/multiraft/grader/report/reference-costs.json");
 
     private static final Comparator<Cost> BY_NAME =
             Comparator.comparing(Cost::rule).thenComparing(Cost::what);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every failure in a required step names its rule. */
 class FindingsTest {
-    private static final List<String> MODULES = List.of("simulator", "kit", "runner", "lab1", "lab2", "lab3", "lab4");
+    private static final List<String> MODULES =
+            List.of("engine/simulator", "engine/kit", "engine/runner", "lab1", "lab2", "lab3", "lab4");
 
     /** Methods that need no rule of their own. */
     private static final Set<String> EXEMPT = Set.of(

@@ -9,6 +9,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Catalogue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,10 @@ public final class GraderSources {
     public static List<Path> modules() {
         Path grader = HOME.resolve("grader");
         return Stream.concat(FileAccess.list(grader).stream(), Stream.of(grader))
+                .filter(Files::isDirectory)
+                .flatMap(folder -> folder.resolve("pom.xml").toFile().isFile()
+                        ? Stream.of(folder)
+                        : FileAccess.list(folder).stream())
                 .filter(folder -> folder.resolve("pom.xml").toFile().isFile())
                 .filter(folder -> Stream.of("host", "client", "testing").noneMatch(folder::endsWith))
                 .toList();
