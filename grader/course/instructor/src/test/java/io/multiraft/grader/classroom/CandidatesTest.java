@@ -69,6 +69,20 @@ class CandidatesTest extends InstructorFixture {
     }
 
     @Test
+    void aDownloadFromAfterTheDeadlineAlsoClosesAGradeThatItHasToGradeFirst() {
+        you.rules(RULES, "extensions.lab3.1001 = '2027-03-12 UTC'");
+        you.put("in/L_1001_attempt_2027-03-01-10-00-00_a", 80);
+        you.gradingsLeft = 0;
+        you.enter("grade lab3 in --roster roster.csv");
+
+        you.gradingsLeft = Integer.MAX_VALUE;
+        you.now = Instant.parse("2027-03-13T00:00:00Z");
+        you.run("grade lab3 in");
+
+        assertThat(you.grades("lab3")).isEqualTo("80");
+    }
+
+    @Test
     void theInstructorRejectsAHeldUploadByNamingTheOldOne() {
         handInAs("vossada_1001_5001_a.zip", 80);
         you.returnGrades();

@@ -172,7 +172,7 @@ record DownloadImport(Request request, Optional<Roster> roster, ClassState state
         state.updateCopies(after, lab);
     }
 
-    /** Whether only the time of the download is new, and no grade has waited for it. */
+    /** Whether only the time of the download is new, and no grade waits for it. That is unknown until all code is graded. */
     private boolean isRepetition(GradeTable before, GradeTable after) {
         String lab = lab();
         Semester stored = before.semester();
@@ -183,7 +183,8 @@ record DownloadImport(Request request, Optional<Roster> roster, ClassState state
         Semester withOldTime = appliedTo(stored, /* downloadMillis= */ 0);
         return old.facts().equals(withOldTime.lab(lab).facts())
                 && stored.repositories().equals(withOldTime.repositories())
-                && doubtsIn(before).equals(doubtsIn(after));
+                && doubtsIn(before).equals(doubtsIn(after))
+                && after.rowsWhere(lab, standing -> !standing.toGrade().isEmpty()).isEmpty();
     }
 
     private static List<String> doubtsIn(GradeTable table) {
