@@ -172,7 +172,7 @@ record DownloadImport(Request request, Optional<Roster> roster, ClassState state
         state.updateCopies(after, lab);
     }
 
-    /** Whether only the time of the download is new, and no grade waits for it. That is unknown until all code is graded. */
+    /** Whether only the time of the download is new, and nothing has waited for it. */
     private boolean isRepetition(GradeTable before, GradeTable after) {
         String lab = lab();
         Semester stored = before.semester();
@@ -183,14 +183,15 @@ record DownloadImport(Request request, Optional<Roster> roster, ClassState state
         Semester withOldTime = appliedTo(stored, /* downloadMillis= */ 0);
         return old.facts().equals(withOldTime.lab(lab).facts())
                 && stored.repositories().equals(withOldTime.repositories())
-                && doubtsIn(before).equals(doubtsIn(after))
-                && after.rowsWhere(lab, standing -> !standing.toGrade().isEmpty()).isEmpty();
+                && waitsIn(before).equals(waitsIn(after));
     }
 
-    private static List<String> doubtsIn(GradeTable table) {
+    /** A deadline counts even if no grade is open because of it, since the code may still have to be graded. */
+    private static List<String> waitsIn(GradeTable table) {
         return table.rows().stream()
                 .flatMap(row -> row.standings().values().stream())
-                .map(standing -> standing.computed().doubts().toString())
+                .map(standing ->
+                        standing.awaitsDownload() + " " + standing.computed().doubts())
                 .toList();
     }
 }

@@ -201,6 +201,8 @@ final class AssignmentCalculation {
                 entry,
                 null,
                 !couldBeBackdated(choice),
+                open.beforeDeadline(key, choice == null ? key : choice.submission())
+                        .isPresent(),
                 null);
     }
 

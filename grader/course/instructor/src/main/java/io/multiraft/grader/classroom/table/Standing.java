@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param returned null if no command has written this grade
  * @param isNewWork false if the attempt has already counted for a returned grade, for example that of a new team, or
  *     if it is a commit that claims to be in time
+ * @param awaitsDownload whether the last download is from before the student's deadline
  * @param offer the standing if the instructor consents to late commits; null unless it is better, or may be
  */
 public record Standing(
@@ -34,16 +35,17 @@ public record Standing(
         ReturnedGrade entry,
         ReturnedGrade returned,
         boolean isNewWork,
+        boolean awaitsDownload,
         Standing offer) {
     Standing beside(ReturnedGrade old, boolean isNew) {
-        return new Standing(computed, choice, toGrade, left, entry, old, isNew, offer);
+        return new Standing(computed, choice, toGrade, left, entry, old, isNew, awaitsDownload, offer);
     }
 
     Standing offering(Standing better) {
         List<Attempt> all = Stream.concat(toGrade.stream(), better.toGrade.stream())
                 .distinct()
                 .toList();
-        return new Standing(computed, choice, all, left, entry, returned, isNewWork, better);
+        return new Standing(computed, choice, all, left, entry, returned, isNewWork, awaitsDownload, better);
     }
 
     /** Whether a late commit is known to be better, and waits for the instructor's consent. */
