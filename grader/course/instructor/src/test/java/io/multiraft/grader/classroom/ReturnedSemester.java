@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -133,8 +134,11 @@ final class ReturnedSemester {
                 table.rows().stream()
                         .map(row -> row.name() + "," + platform.row(lab).getOrDefault(row.name(), ""))
                         .collect(Collectors.joining("\n")));
+        // naming a student would also accept a held change or a late commit
         boolean isNamed = table.rows().stream()
-                .noneMatch(row -> row.standings().values().stream().anyMatch(Standing::isHeld));
+                .flatMap(row -> row.standings().values().stream())
+                .map(Standing::proposal)
+                .noneMatch(Optional::isPresent);
         String command = "table --gradebook book.csv --roster export.csv --lab " + lab
                 + (isNamed ? " --accept-changes=" + named : "");
         you.run(command);
