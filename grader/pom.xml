@@ -202,7 +202,7 @@
                 </filterchain>
                 <!-- The label of each rule, and the head of each message that names rules; see Handout and Catalogue. -->
                 <concat destfile="${rules}" encoding="UTF-8" outputencoding="UTF-8" fixlastline="true">
-                  <fileset dir="../docs" includes="lab*.md warm-up.md programming-model.md" />
+                  <fileset dir="../docs" includesfile="engine/kit/src/main/handouts.txt" />
                   <fileset dir="." includes="src/main/**/text/*.properties */src/main/**/text/*.properties */*/src/main/**/text/*.properties" excludes="**/*_zh.properties" />
                   <filterchain>
                     <tokenfilter>

@@ -63,18 +63,33 @@
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-      </resource>
-      <resource>
-        <!-- The pages that state rules; see the class Handout. GraderBuild and the script lab list them, too. -->
-        <directory>${project.basedir}/../../../docs</directory>
-        <targetPath>io/multiraft/grader/course/docs</targetPath>
-        <includes>
-          <include>%regex[(zh.)?(lab[0-9].*|warm-up|programming-model)\.md]</include>
-        </includes>
-      </resource>
-    </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <?m2e execute onConfiguration,onIncremental?>
+            <!-- Copies the pages that state rules, in both languages; see the class Handout. -->
+            <id>handouts</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="copies" location="${project.build.outputDirectory}/io/multiraft/grader/course/docs" />
+                <copy todir="${copies}">
+                  <fileset dir="../../../docs" includesfile="src/main/handouts.txt" />
+                </copy>
+                <copy todir="${copies}/zh">
+                  <fileset dir="../../../docs/zh" includesfile="src/main/handouts.txt" />
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

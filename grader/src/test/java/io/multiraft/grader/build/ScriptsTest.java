@@ -29,6 +29,7 @@ class ScriptsTest {
                 mkdir -p .ci target/surefire-reports grader/lab1/src/test/mutants grader/lab1/src/test/variants
                 cp "$0/.ci/release" "$0/.ci/no-skips" "$0/.ci/slowest" .ci
                 mkdir -p docs grader/{engine/kit,lab2,cluster/system}/src/main
+                cp "$0/grader/engine/kit/src/main/handouts.txt" grader/engine/kit/src/main
                 for n in 1 2; do
                   course=grader/lab$n/src/main/resources/io/multiraft/grader/course
                   mkdir -p $course && echo "classSchedules = ${n}00" >$course/lab.toml
@@ -88,6 +89,7 @@ class ScriptsTest {
         assertThat(run(0, "echo >grader/lab1/src/test/mutants/m10.patch" + both))
                 .contains("lab1: passed", "lab2: has passed before");
         assertThat(run(0, "touch grader/engine/kit/src/main/A.java" + both)).contains("lab1: passed", "lab2: passed");
+        assertThat(run(0, "touch docs/warm-up.md" + both)).contains("lab1: passed", "lab2: passed");
     }
 
     @Test

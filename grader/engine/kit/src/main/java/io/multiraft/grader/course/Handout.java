@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The rules that a page of the manual states. The build copies the pages into the grader, so a later edit of a student's
- * copy changes no verdict.
+ * The rules that a page of the manual states. The build copies the pages of {@code src/main/handouts.txt} into the
+ * grader, so a later edit of a student's copy changes no verdict.
  *
  * <p>A rule ends with a label, such as {@code <sub>1A.9, safety</sub>}. It begins with its paragraph or its item of a
  * list, or else after the previous label. Three other labels add a {@link Part} to a rule, wherever they stand.

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.Comparator;
@@ -43,8 +44,11 @@ public final class GraderBuild {
     private static final Pattern NOT_SOURCES = Pattern.compile(
             "/docs/site|.*/(target|src/test|src/bench|src/main/java/io/multiraft/lab[0-9]|[.#][^/]*|[^/]*~)");
 
-    /** The grader contains the pages that state rules, in the module {@code kit}. */
-    private static final String HANDOUTS = "/docs/(zh/)?(lab[0-9].*|warm-up|programming-model)\\.md";
+    /** This module contains the pages that state rules. */
+    private static final String KIT = "grader/engine/kit";
+
+    /** Each line is a pattern for the names of such pages. */
+    static final String HANDOUTS = KIT + "/src/main/handouts.txt";
 
     private static final int MAX_ERROR_LINES = 20;
     private static final int CANNOT_BUILD = 3;
@@ -64,8 +68,7 @@ public final class GraderBuild {
 
         /** The folder to which its module is built. */
         Path output() {
-            String module =
-                    path.matches(HANDOUTS) ? "/grader/engine/kit" : path.replaceFirst("/src/main/.*|/pom\\.xml$", "");
+            String module = path.startsWith("/docs/") ? "/" + KIT : path.replaceFirst("/src/main/.*|/pom\\.xml$", "");
             return Path.of("." + module, "target/lab");
         }
     }
@@ -111,18 +114,22 @@ public final class GraderBuild {
      * Whether the jar in {@code home} is newer than its sources and their folders. A folder changes when a file is
      * removed from it. The script {@code lab} has a faster copy of this rule.
      */
-    static boolean isFresh(Path home) {
+    static boolean isFresh(Path home) throws IOException {
         long built = home.resolve(STAMP).toFile().lastModified();
         return Files.exists(home.resolve(JAR))
                 && built > 0
                 && sourcesAndFolders(home).noneMatch(source -> source.modifiedMillis() > built);
     }
 
-    private static Stream<Source> sourcesAndFolders(Path home) {
+    private static Stream<Source> sourcesAndFolders(Path home) throws IOException {
+        PathMatcher handouts = home.getFileSystem()
+                .getPathMatcher("glob:{" + String.join(",", Files.readAllLines(home.resolve(HANDOUTS))) + "}");
         return entries(home.toAbsolutePath().toFile())
                 .filter(entry -> entry.getName().matches("pom\\.xml|grader|docs|lab[0-9]-.*"))
                 .flatMap(entry -> walk(entry, "/" + entry.getName()))
-                .filter(source -> source.path().matches(".*/(pom\\.xml|src/main|src/main/.*)|" + HANDOUTS));
+                .filter(source -> source.path().matches(".*/(pom\\.xml|src/main|src/main/.*)")
+                        || (source.path().matches("/docs/(zh/)?[\\w.-]+")
+                                && handouts.matches(Path.of(source.path()).getFileName())));
     }
 
     private static Stream<Source> walk(File file, String path) {

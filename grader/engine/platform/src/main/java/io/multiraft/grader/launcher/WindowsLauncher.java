@@ -40,12 +40,12 @@ public final class WindowsLauncher {
     public static void main(String[] args) throws InterruptedException {
         Path home = Path.of("").toAbsolutePath();
         Path jar = Path.of(System.getProperty("java.class.path"));
-        if (jar.equals(GraderBuild.JAR)
-                && !GraderBuild.isFresh(home)
-                && !List.of(args).contains("built")) {
-            System.exit(NEEDS_BUILD);
-        }
         try {
+            if (jar.equals(GraderBuild.JAR)
+                    && !GraderBuild.isFresh(home)
+                    && !List.of(args).contains("built")) {
+                System.exit(NEEDS_BUILD);
+            }
             int exitCode = run(home, home.resolve(jar));
             System.exit(exitCode == ExitCode.FAILURE ? COMMAND_FAILED : exitCode);
         } catch (IOException e) {

@@ -4,6 +4,7 @@ package io.multiraft.grader.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +30,11 @@ class GraderBuildTest {
         "grader/src/main/java/.#A.java, false",
         "grader/src/test/java/A.java, false",
         "grader/target/pom.xml, false",
-        "grader/points.properties, false"
+        "grader/points.properties, false",
+        "docs/lab1-raft.md, true",
+        "docs/zh/warm-up.md, true",
+        "docs/running.md, false",
+        "docs/adr/lab1.md, false"
     })
     void onlyAChangedSourceOfTheGraderStartsABuild(String changed, boolean builds) throws IOException {
         createBuiltRepositoryWith(changed);
@@ -54,6 +59,8 @@ class GraderBuildTest {
 
     private void createBuiltRepositoryWith(String file) throws IOException {
         FileAccess.write(home.resolve("grader/pom.xml"), "");
+        FileAccess.write(
+                home.resolve(GraderBuild.HANDOUTS), FileAccess.read(SampleFiles.HOME.resolve(GraderBuild.HANDOUTS)));
         FileAccess.write(home.resolve(file), "");
         FileAccess.write(home.resolve(GraderBuild.JAR), "");
         try (Stream<Path> paths = Files.walk(home)) {
@@ -71,7 +78,7 @@ class GraderBuildTest {
 
     /** Runs the script with a JDK whose {@code java} only prints its arguments. */
     private String callsOfJava() throws IOException {
-        FileAccess.write(home.resolve("jdk/release"), "JAVA_VERSION=\"17\"\n");
+        FileAccess.write(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         for (String program : new String[] {"jdk/bin/java", "jdk/bin/javac"}) {
             FileAccess.write(home.resolve(program), "#!/bin/sh\necho \"$@\"\n");
             assertThat(home.resolve(program).toFile().setExecutable(true)).isTrue();
