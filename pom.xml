@@ -20,6 +20,7 @@
     <module>lab3-configserver</module>
     <module>lab4-shardkv</module>
     <module>grader/servers/host</module>
+    <module>grader/servers/client</module>
     <module>grader/engine/testing</module>
     <module>grader/engine/text</module>
     <module>grader/engine/simulator</module>
@@ -32,14 +33,15 @@
     <module>grader/lab4</module>
     <module>grader/engine/page</module>
     <module>grader/engine/runner</module>
-    <module>grader/servers/client</module>
+    <module>grader/engine/mutants</module>
     <module>grader/cluster/system</module>
     <module>grader/cluster/clusterpage</module>
     <module>grader/cluster/bench</module>
-    <module>grader/engine/mutants</module>
     <module>grader/exercises/hunt</module>
-    <module>grader/course/submission</module>
+    <module>grader/exercises/player</module>
     <module>grader/exercises/explore</module>
+    <module>grader/course/submission</module>
+    <module>grader/course/grading</module>
     <module>grader/course/instructor</module>
     <module>grader</module>
   </modules>

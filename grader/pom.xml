@@ -31,7 +31,7 @@
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>grader-mutants</artifactId>
+      <artifactId>grader-explore</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -200,7 +200,7 @@
                     <replaceregex pattern="\s+" replace=" " flags="g" />
                   </tokenfilter>
                 </filterchain>
-                <!-- The label of each rule, and the head of each message that names rules; see Handout and Catalogue. -->
+                <!-- The label of each rule, and the head of each message that names rules or traits; see Handout and Catalogue. -->
                 <concat destfile="${rules}" encoding="UTF-8" outputencoding="UTF-8" fixlastline="true">
                   <fileset dir="../docs" includesfile="engine/kit/src/main/handouts.txt" />
                   <fileset dir="." includes="src/main/**/text/*.properties */src/main/**/text/*.properties */*/src/main/**/text/*.properties" excludes="**/*_zh.properties" />
@@ -208,7 +208,7 @@
                     <tokenfilter>
                       <filetokenizer />
                       <replaceregex pattern="(?&lt;!`)&lt;sub>([^&lt;]+),\s*([^&lt;,]+)&lt;/sub>" replace="&#10;@rule \1 \2&#10;" flags="g" />
-                      <replaceregex pattern="(?m)^([\w.-]+)(?:\([\w,]+\))?(\[[\w.,-]+])(?:&lt;\w+>)?@?([\w,]*) *=" replace="@finding \1 \2\3&#10;" flags="g" />
+                      <replaceregex pattern="(?m)^([\w.-]+)(?:\([\w,]+\))?(?=\S*[\[+])(\[[\w.,-]+])?(?:&lt;\w+>)?@?([\w,+]*) *=" replace="@finding \1 \2\3&#10;" flags="g" />
                     </tokenfilter>
                     <linecontainsregexp>
                       <regexp pattern="^@(rule (?!.* limit$)|finding )" />

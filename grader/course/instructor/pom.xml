@@ -19,6 +19,16 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
+      <artifactId>grader-grading</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.multiraft</groupId>
+      <artifactId>grader-submission</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.multiraft</groupId>
       <artifactId>grader-hunt</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -65,11 +75,6 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.multiraft</groupId>
-      <artifactId>grader-explore</artifactId>
-      <version>${project.version}</version>
     </dependency>
   </dependencies>
 </project>

@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>grader-runner</artifactId>
+      <artifactId>grader-player</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -33,13 +33,6 @@
     <dependency>
       <groupId>commons-io</groupId>
       <artifactId>commons-io</artifactId>
-    </dependency>
-    <!-- The tests read submissions for the real labs, and need their descriptions. -->
-    <dependency>
-      <groupId>io.multiraft</groupId>
-      <artifactId>grader-lab4</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -10,22 +10,12 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>grader-explore</artifactId>
-  <name>Grader: runs by hand, and puzzles</name>
+  <name>Grader: the page of runs by hand</name>
 
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>grader-submission</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.multiraft</groupId>
-      <artifactId>grader-mutants</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.multiraft</groupId>
-      <artifactId>grader-lab4</artifactId>
+      <artifactId>grader-player</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

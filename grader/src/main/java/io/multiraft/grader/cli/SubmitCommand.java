@@ -8,7 +8,6 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.files.ZipArchives;
 import io.multiraft.grader.grading.GradedWork;
-import io.multiraft.grader.grading.PuzzleGrading;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -18,6 +17,7 @@ import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Step;
 import io.multiraft.grader.report.Purpose;
@@ -25,6 +25,7 @@ import io.multiraft.grader.run.GradingProgress;
 import io.multiraft.grader.run.GradingRequest;
 import io.multiraft.grader.run.Selection;
 import io.multiraft.grader.submission.RejectedSubmissionException;
+import io.multiraft.grader.submission.RemarkTrait;
 import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.submission.Submission;
@@ -80,7 +81,7 @@ public final class SubmitCommand extends Subcommand {
             code.files().keySet().forEach(file -> printLine("  " + file));
             Stream.concat(code.remarks().stream(), scope.remarks(code).stream())
                     .forEach(remark -> printLine(
-                            Text.format(remark.has("feedback.not-counted") ? "report.note" : "usage.warning", remark)));
+                            Text.format(remark.has(RemarkTrait.HARMLESS) ? "report.note" : "usage.warning", remark)));
             FileAccess.writeAll(folder.path().resolve("code"), code.files());
             return grade(chosen, work, folder.path().resolve("code"), archive);
         } catch (RejectedSubmissionException e) {

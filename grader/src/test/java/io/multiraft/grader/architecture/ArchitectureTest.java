@@ -8,19 +8,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Multimap;
+import com.google.common.collect.TreeMultimap;
 import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaEnumConstant;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import io.multiraft.grader.docs.GraderSources;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.text.Trait;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The rules for dependencies between packages that the Maven modules do not enforce. */
+/** The rules for dependencies between packages, and between the groups of modules. */
 class ArchitectureTest {
-    private static final String EXTRAS = "bench|client|clusterpage|instructor|system";
+    private static final String OUTSIDE = "outside of the folder grader";
+    private static final Pattern MODULE = Pattern.compile(
+            "/lib/(?:grader-)?(?<jar>[^/]+)-[\\d.]+\\.jar!|/(?<folder>[^/]+)/target/(?:classes/|[^/]+\\.jar!)");
+    private static final Map<String, String> GROUPS = groupsByModule();
     private static final JavaClasses EVERYTHING = importEverything();
 
     private static JavaClasses importEverything() {
@@ -119,56 +137,137 @@ class ArchitectureTest {
                 .check(EVERYTHING);
     }
 
-    /** {@code .ci/release} does not repeat the mutants after a change of these modules. */
+    /** {@code grader/README.md} draws these arrows. */
+    @Test
+    void eachGroupOfModulesUsesOnlyTheGroupsBelowIt() {
+        Multimap<String, String> arrows = TreeMultimap.create();
+        for (JavaClass user : EVERYTHING) {
+            arrows.putAll(
+                    groupOf(user), usedBy(user).map(ArchitectureTest::groupOf).toList());
+        }
+        arrows.entries()
+                .removeIf(arrow -> arrow.getValue().equals(arrow.getKey())
+                        || arrow.getValue().equals(OUTSIDE));
+
+        assertThat(arrows.asMap())
+                .isEqualTo(Map.of(
+                        "engine", Set.of("servers"),
+                        "labs", Set.of("engine", "servers"),
+                        "cluster", Set.of("engine", "servers"),
+                        "exercises", Set.of("labs", "engine"),
+                        "course", Set.of("exercises", "engine"),
+                        "command line", Set.of("course", "exercises", "cluster", "engine", "servers")));
+    }
+
+    /** {@code .ci/release} does not repeat the mutants after a change of other modules. */
     @Test
     void mutantsAreGradedWithoutTheModulesOfOtherCommands() {
-        assertThat(usedBy(
-                        Stream.of(EVERYTHING.get("io.multiraft.grader.cli.MutantsCommand")),
-                        EXTRAS + "|explore|submission"))
-                .isEmpty();
+        assertThat(usedBy(EVERYTHING.get("io.multiraft.grader.cli.MutantsCommand"))
+                        .map(ArchitectureTest::groupOf))
+                .isSubsetOf("command line", "engine", OUTSIDE);
+        assertThat(modulesUsedBy(type -> Set.of("engine", "labs").contains(groupOf(type))))
+                .contains("host")
+                .doesNotContain("client");
     }
 
     @Test
-    void submissionsAreReadWithoutTheModulesThatPlayPuzzles() {
-        List<JavaClass> readers =
-                EVERYTHING.stream().filter(type -> isIn("submission", type)).toList();
-        assertThat(readers).isNotEmpty();
-        assertThat(usedBy(readers.stream(), "explore|mutants|lab4(?!-shardkv)")).isEmpty();
+    void submissionsAreReadWithoutTheCodeThatPlaysPuzzles() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.multiraft.grader.submission")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.multiraft.grader.explore..")
+                .check(EVERYTHING);
+        assertThat(modulesUsedBy(type -> moduleOf(type).equals("submission"))).doesNotContain("mutants", "lab4");
     }
 
     @Test
-    void theCoreNeedsNoExtra() {
-        Set<String> commandsOfExtras = Set.of(
-                "Lab",
-                "TrainingRun",
-                "ClusterCommand",
-                "ClusterUpCommand",
-                "LiveCommand",
-                "LiveRunner",
-                "CourseCommand",
-                "CourseNewCommand",
-                "CourseUpdateCommand",
-                "CheckCommand");
-        Stream<JavaClass> core = EVERYTHING.stream()
-                .filter(type -> !isIn(EXTRAS, type))
-                .filter(type ->
-                        !commandsOfExtras.contains(type.getName().replaceAll("^io.multiraft.grader.cli.|\\$.*", "")));
-        assertThat(usedBy(core, EXTRAS)).isEmpty();
-        assertThat(usedBy(Stream.of(EVERYTHING.get("io.multiraft.grader.cli.Lab")), EXTRAS))
-                .isNotEmpty();
+    void aCourseIsGradedWithoutThePageOfExplore() {
+        assertThat(modulesUsedBy(type -> groupOf(type).equals("course")))
+                .contains("player")
+                .doesNotContain("explore");
     }
 
-    /** The dependencies of {@code users} on classes in the modules whose names match {@code modules}. */
-    private static Stream<String> usedBy(Stream<JavaClass> users, String modules) {
-        return users.flatMap(user -> user.getDirectDependenciesFromSelf().stream())
-                .filter(dependency -> isIn(modules, dependency.getTargetClass()))
-                .map(dependency -> dependency.getDescription());
+    private static Set<String> modulesUsedBy(Predicate<JavaClass> users) {
+        return EVERYTHING.stream()
+                .filter(users)
+                .flatMap(ArchitectureTest::usedBy)
+                .map(ArchitectureTest::moduleOf)
+                .collect(Collectors.toSet());
     }
 
-    private static boolean isIn(String modules, JavaClass type) {
-        String location = ".*/(grader/(\\w+/)?|lib/(grader-)?)(" + modules + ")[/-].*";
-        return type.getSource().stream()
-                .anyMatch(source -> source.getUri().toString().matches(location));
+    /** The classes of this project that {@code user} uses. */
+    private static Stream<JavaClass> usedBy(JavaClass user) {
+        return user.getDirectDependenciesFromSelf().stream()
+                .map(Dependency::getTargetClass)
+                .filter(type -> type.getSource().isPresent());
+    }
+
+    private static String groupOf(JavaClass type) {
+        return GROUPS.getOrDefault(moduleOf(type), OUTSIDE);
+    }
+
+    /** The name of the module's folder. Its classes are in its own output folder, or in a jar beside the grader. */
+    private static String moduleOf(JavaClass type) {
+        Matcher location =
+                MODULE.matcher(type.getSource().orElseThrow().getUri().toString());
+        assertThat(location.find()).as(type.getName()).isTrue();
+        return Objects.requireNonNullElse(location.group("jar"), location.group("folder"));
+    }
+
+    private static Map<String, String> groupsByModule() {
+        Map<String, String> groups = new HashMap<>(Map.of("grader", "command line"));
+        for (Path folder : FileAccess.list(GraderSources.HOME.resolve("grader"))) {
+            String name = folder.getFileName().toString();
+            if (Files.exists(folder.resolve("pom.xml"))) {
+                groups.put(name, "labs");
+            } else if (Files.isDirectory(folder)) {
+                FileAccess.list(folder).stream()
+                        .filter(module -> Files.exists(module.resolve("pom.xml")))
+                        .forEach(module -> groups.put(module.getFileName().toString(), name));
+            }
+        }
+        return groups;
+    }
+
+    /** A decision asks for a {@link Trait}, which the message declares where it is defined. */
+    @Test
+    void noDecisionReadsTheKeyOfAMessage() {
+        String readsKey = "io.multiraft.grader.text.Text.(key\\(\\)|(has|sentenceWith)\\(java.lang.String\\))";
+        assertThat(EVERYTHING.stream()
+                        .filter(type -> !type.getPackageName().equals("io.multiraft.grader.text"))
+                        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                        .filter(access -> access.getTarget().getFullName().matches(readsKey))
+                        .map(access -> access.getOriginOwner().getSimpleName()))
+                .as(
+                        "these look up an entry, compare two messages, or give a finding its kind, by which the tables of hints and hunts select it")
+                .containsOnly(
+                        "ActionKind",
+                        "Cases",
+                        "Evidence",
+                        "ExperimentFailure",
+                        "Failure",
+                        "FailureText",
+                        "Finding",
+                        "FirstMistake",
+                        "Folding",
+                        "Hint",
+                        "RuleChoices",
+                        "ScriptStory",
+                        "TestExecution");
+    }
+
+    @Test
+    void theCatalogueDeclaresEachTraitAndNoOther() {
+        List<String> traits = EVERYTHING.get(Trait.class).getAllSubclasses().stream()
+                .flatMap(type -> type.getEnumConstants().stream())
+                .map(JavaEnumConstant::name)
+                .toList();
+
+        assertThat(traits).doesNotHaveDuplicates();
+        assertThat(GraderSources.catalogue().values().stream().flatMap(entry -> entry.traits().stream()))
+                .hasSameElementsAs(traits);
     }
 
     /** The system's clock goes on while a grading is suspended, so a limit must use {@code RunningTime}. */

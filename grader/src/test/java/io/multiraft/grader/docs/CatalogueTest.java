@@ -42,7 +42,7 @@ class CatalogueTest {
             + "|options/Part|launcher/GraderBuild)\\.java");
 
     /** Where an IllegalArgumentException means that the author of a test has misused the kit. */
-    private static final Pattern TEST_KIT = Pattern.compile(".*/grader/(simulator|kit|text|lab\\d)/src/.*");
+    private static final Pattern TEST_KIT = Pattern.compile(".*/grader/(engine/(simulator|kit|text)|lab\\d)/src/.*");
 
     private static final Pattern BUG =
             Pattern.compile("IllegalStateException|AssertionError|UnsupportedOperationException");
@@ -217,6 +217,7 @@ class CatalogueTest {
                         .filter(key -> !key.startsWith("hints")) // see HintsTest
                         .filter(key -> !key.matches("lab\\d\\.rule\\..*")) // see RulesTest
                         .filter(key -> !key.startsWith("todo.")) // see TranslatedMessagesTest
+                        .filter(key -> !key.equals("run.passes-on-reference")) // stored reports have it
                         .filter(key -> !grader.strings.contains(key)
                                 && !titles.contains(key)
                                 && prefixes.stream().noneMatch(key::startsWith)))

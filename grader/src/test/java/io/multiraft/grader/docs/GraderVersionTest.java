@@ -26,12 +26,13 @@ class GraderVersionTest {
     }
 
     @Test
-    void itCoversTheRulesThatEachFindingBreaks() {
+    void itCoversTheRulesAndTraitsOfEachFinding() {
         List<String> findings = new ArrayList<>();
         GraderSources.catalogue().forEach((key, entry) -> {
-            if (!entry.rules().isEmpty()) {
-                findings.add("@finding " + key + " [" + String.join(",", entry.rules()) + "]"
-                        + String.join(",", entry.layers()));
+            String rules = entry.rules().isEmpty() ? "" : "[" + String.join(",", entry.rules()) + "]";
+            String traits = entry.traits().isEmpty() ? "" : "+" + String.join(",", entry.traits());
+            if (!(rules + traits).isEmpty()) {
+                findings.add("@finding " + key + " " + rules + String.join(",", entry.layers()) + traits);
             }
         });
 

@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests;
 
 import com.google.common.collect.ForwardingList;
+import io.multiraft.grader.check.raft.RaftStoryTrait;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
@@ -37,17 +38,9 @@ final class ScriptStory implements Observer {
     private static final int FLOOD_REQUESTS = 500;
 
     private static final long FLOOD_MICROS = 100_000;
-    private static final String PROPOSAL = "raft-spec.proposes";
 
     /** Equal requests in a row. */
     private record Series(Message first, int count) {}
-
-    /** The latest of each of these stays in the story, however long ago it was. */
-    private static final List<String> TURNING_POINTS =
-            List.of("raft.story.restarts", "raft.story.compacts", "raft.story.installs", "raft.story.installs-unsent");
-
-    private static final List<String> WITH_ENTRIES =
-            List.of("raft.story.campaigns", "raft.story.sends", "raft.story.accepts", "raft.story.rejects");
 
     /** The detail of a report that the server has become a follower. */
     private static final String FOLLOWS = "follows";
@@ -101,8 +94,7 @@ final class ScriptStory implements Observer {
 
     private List<Text> sentencesWithRemark() {
         List<Text> all = new ArrayList<>(sentences);
-        if (isShortened
-                || sentences.stream().anyMatch(each -> WITH_ENTRIES.stream().anyMatch(each::has))) {
+        if (isShortened || sentences.stream().anyMatch(each -> each.has(RaftStoryTrait.NAMES_ENTRIES))) {
             Text remark = Text.of(isShortened ? "raft.story.shortened" : "raft.story.notation");
             all.add(Text.of(RandomSteps.REMARK, remark));
         }
@@ -128,7 +120,7 @@ final class ScriptStory implements Observer {
         if (Story.isEvidence(sentence)) {
             return false;
         }
-        return TURNING_POINTS.contains(sentence.key())
+        return sentence.is(RaftStoryTrait.TURNING_POINT)
                 ? later.stream().anyMatch(each -> each.has(sentence.key()))
                 : peers.stream()
                         .filter(sentence::contains)
@@ -144,11 +136,11 @@ final class ScriptStory implements Observer {
 
     /** The test is about to propose a command. Of several in a row, the story has the last one. */
     void onProposal(int bytes) {
-        if (!sentences.isEmpty() && sentences.getLast().key().equals(PROPOSAL)) {
+        if (!sentences.isEmpty() && sentences.getLast().is(RaftStoryTrait.PROPOSAL)) {
             sentences.removeLast();
             isShortened = true;
         }
-        proposal = Optional.of(Text.of(PROPOSAL, bytes));
+        proposal = Optional.of(Text.of("raft-spec.proposes", bytes));
         add(proposal.get());
     }
 

@@ -10,6 +10,7 @@ import io.multiraft.grader.check.Awaited;
 import io.multiraft.grader.check.LastRequests;
 import io.multiraft.grader.check.shard.ChunkLog;
 import io.multiraft.grader.check.shard.HandoverMessages;
+import io.multiraft.grader.check.shard.ShardTrait;
 import io.multiraft.grader.diagnosis.ClientData.Item;
 import io.multiraft.grader.diagnosis.ConfigHistory.Transfer;
 import io.multiraft.grader.diagnosis.Suspicions.Harm;
@@ -201,7 +202,7 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
                 describeReply(Text.of("diagnosis.adopted", sender.version())),
                 finding -> run.successes.count(purpose) == successes
                         || (run.needlessRefusals.count(purpose) >= MIN_REPETITIONS
-                                && finding.facts().has("shard-tests.chunks-too-slow")));
+                                && finding.facts().has(ShardTrait.SLOW_TRANSFER)));
     }
 
     private void checkSuccess() {

@@ -5,6 +5,8 @@ import com.google.common.collect.Streams;
 import com.google.protobuf.MessageLite;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.HandledEvent;
+import io.multiraft.grader.check.kv.ServiceTrait;
+import io.multiraft.grader.check.shard.ShardTrait;
 import io.multiraft.grader.text.Text;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.PushRequest;
@@ -56,13 +58,13 @@ final class Origins {
     /** {@code unanswered} has the arrivals of the requests that still wait for a reply. */
     Optional<Integer> of(Finding finding, List<HandledEvent> unanswered) {
         Text facts = finding.facts();
-        if (facts.has("shard-spec.no-reply")) {
+        if (facts.has(ShardTrait.NO_REPLY)) {
             return ofMissingReply(finding, unanswered);
-        } else if (facts.has("kv-spec.client-does-not-begin") || facts.has("kv-spec.client-misses-deadline")) {
+        } else if (facts.has(ServiceTrait.LATE_CLIENT)) {
             return Streams.findLast(finding.events().stream().filter(positions::containsKey))
                     .map(positions::get);
         }
-        return firstRepeatedRequest.filter(any -> facts.has("shard-tests.records-sent-again"));
+        return firstRepeatedRequest.filter(any -> facts.has(ShardTrait.SENT_AGAIN));
     }
 
     /** The first arrival of the request that the finding names, either by its arrival or by the event that sent it. */

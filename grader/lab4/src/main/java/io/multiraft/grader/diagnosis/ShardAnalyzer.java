@@ -15,6 +15,7 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.HandledEvent;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalyzer;
+import io.multiraft.grader.check.shard.ShardTrait;
 import io.multiraft.grader.diagnosis.Suspicions.Harm;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
@@ -37,16 +38,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds the first wrong action in a failed run of steps 4A to 4D, or else what the run is waiting for. */
 public final class ShardAnalyzer implements RunAnalyzer {
-    /** These findings object to data that an earlier event has left. */
-    private static final List<String> ABOUT_CONTENT = List.of("shard-spec.wrong-content", "shard.wrong-value");
-
-    private static final List<String> ABOUT_SESSIONS =
-            List.of("shard-spec.duplicate-executed", "shard-spec.taken-for-duplicate");
+    private static final Pattern RULE_OF_RAFT = Pattern.compile("1[A-Z]\\.\\d+|general\\.same-log");
 
     private record RequestId(Address server, long id) {}
 
@@ -70,13 +68,13 @@ public final class ShardAnalyzer implements RunAnalyzer {
     private record Change(HandledEvent event, ChangeKind kind) {
         boolean canBeOriginOf(Finding finding) {
             return ((kind == ChangeKind.WRITE || kind == ChangeKind.ARRIVAL)
-                            && ABOUT_CONTENT.stream().anyMatch(finding.facts()::has))
-                    || (kind == ChangeKind.ARRIVAL && ABOUT_SESSIONS.stream().anyMatch(finding.facts()::has));
+                            && finding.facts().has(ShardTrait.ABOUT_CONTENT))
+                    || (kind == ChangeKind.ARRIVAL && finding.facts().has(ShardTrait.ABOUT_SESSIONS));
         }
 
         /** If this is the latest change, a read returns what has arrived. After a write, it may just be stale. */
         boolean explainsWrongRead(Finding finding) {
-            return kind == ChangeKind.ARRIVAL && finding.facts().has("shard-spec.wrong-read");
+            return kind == ChangeKind.ARRIVAL && finding.facts().has(ShardTrait.WRONG_READ);
         }
     }
 
@@ -274,7 +272,8 @@ public final class ShardAnalyzer implements RunAnalyzer {
     @Override
     public Optional<Diagnosis> explain(Finding finding) {
         // a bug in Raft is about single servers
-        boolean isOfRaft = finding.kind().startsWith("raft.") && finding.property() != Property.LIVENESS;
+        boolean isOfRaft = finding.reportedRules().stream().anyMatch(RULE_OF_RAFT.asMatchPredicate())
+                && finding.property() != Property.LIVENESS;
         return isOfRaft ? Optional.empty() : Optional.of(diagnose(finding));
     }
 

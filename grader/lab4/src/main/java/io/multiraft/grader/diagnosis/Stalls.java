@@ -11,6 +11,7 @@ import io.multiraft.grader.check.Diagnosis.MissingAction;
 import io.multiraft.grader.check.Diagnosis.WrongAction;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.shard.ShardTrait;
 import io.multiraft.grader.diagnosis.ConfigHistory.Transfer;
 import io.multiraft.grader.diagnosis.Suspicions.Harm;
 import io.multiraft.grader.sim.SimNode;
@@ -41,7 +42,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
             return undeleted.stream().findFirst().map(first -> ofExchange(first, rpcOfDeletion(first), awaited));
         } else if (!Harm.STALL.fits(finding)
                 || finding.property() == Property.RPC_BUDGET
-                || finding.facts().has("shard-spec.no-reply")) {
+                || finding.facts().has(ShardTrait.NO_REPLY)) {
             return Optional.empty();
         }
         List<ServerView> outdated = groups().filter(this::lacksConfig).toList();
@@ -138,8 +139,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
     }
 
     private boolean lacksCommit() {
-        return finding.facts().has("shard-spec.needs-own-entry")
-                || finding.facts().has("shard-tests.old-entries-not-committed");
+        return finding.facts().has(ShardTrait.UNCOMMITTED);
     }
 
     private static Stall ofCommit(ServerView group) {
@@ -151,7 +151,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
 
     private boolean lacksConfig(ServerView group) {
         boolean isOutdated = group.version() < run.configs.latestVersion()
-                || finding.facts().has("shard-spec.config-not-proposed")
+                || finding.facts().has(ShardTrait.UNPROPOSED_CONFIG)
                 || finding.valuesOf(Argument.Type.VERSION)
                         .anyMatch(named -> named instanceof Long version && version > group.version());
         return isOutdated && group.bucketsThatAre(PULLING).isEmpty() && canReach(group.gid(), "cfg");
@@ -185,7 +185,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
                 .map(owner -> owner.status(transfer.bucket()) == PULLING
                         && run.configs.transferTo(owner, transfer.bucket()).equals(Optional.of(transfer)))
                 .orElseGet(() ->
-                        finding.facts().has("shard-spec.neighbour-waits") && run.isCopyNeeded(transfer.handover()));
+                        finding.facts().has(ShardTrait.WAITING_NEIGHBOUR) && run.isCopyNeeded(transfer.handover()));
     }
 
     private boolean usesPush(Transfer transfer) {

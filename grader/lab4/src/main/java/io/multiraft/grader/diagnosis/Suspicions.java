@@ -7,6 +7,7 @@ import io.multiraft.grader.check.Diagnosis.WrongAction;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.HandledEvent;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.shard.ShardTrait;
 import io.multiraft.grader.text.Text;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +37,7 @@ final class Suspicions {
         boolean fits(Finding finding) {
             // some tests wait for a deletion, and report a lack of progress
             return properties.contains(
-                    finding.facts().has("shard.copy-stays") ? Property.SIZE_BUDGET : finding.property());
+                    finding.facts().has(ShardTrait.UNDELETED_COPY) ? Property.SIZE_BUDGET : finding.property());
         }
     }
 

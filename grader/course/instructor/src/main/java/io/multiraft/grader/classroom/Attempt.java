@@ -13,6 +13,7 @@ import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.download.Uncertainty;
 import io.multiraft.grader.submission.Commit;
+import io.multiraft.grader.submission.RemarkTrait;
 import io.multiraft.grader.submission.UploadDetails;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,7 +72,8 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
     public boolean has(Uncertainty what) {
         return origin.uncertainties() == null
                 ? arrival.translatableRemarks().stream()
-                        .anyMatch(remark -> remark.key().equals(what.remarkKey()))
+                        .anyMatch(remark -> remark.is(
+                                what == Uncertainty.OWNER ? RemarkTrait.UNCERTAIN_OWNER : RemarkTrait.UNCERTAIN_TEAM))
                 : origin.uncertainties().contains(what);
     }
 

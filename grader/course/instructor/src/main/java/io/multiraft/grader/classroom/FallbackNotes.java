@@ -2,16 +2,15 @@
 package io.multiraft.grader.classroom;
 
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.submission.RemarkTrait;
 import io.multiraft.grader.text.StoredText;
 import io.multiraft.grader.text.Text;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Reads from the notes of a stored report whether failed tests have earned points on the reference's lower layers. */
 public final class FallbackNotes {
-    private static final Set<String> ABOUT_ONE_TEST = Set.of("run.difference-repeats", "run.fault-in-lower-layer");
 
     private FallbackNotes() {}
 
@@ -22,7 +21,7 @@ public final class FallbackNotes {
     /** Says how many tests these are, and which layers are the cause; empty if there are none. It names no test. */
     public static Optional<Text> remarkOn(SubmissionResult result) {
         List<Object> layers = notesOf(result.report()).stream()
-                .filter(note -> ABOUT_ONE_TEST.contains(note.key()))
+                .filter(note -> note.is(RemarkTrait.TEST_ON_REFERENCE))
                 .map(note -> note.values().get(1))
                 .toList();
         return layers.isEmpty()
@@ -32,7 +31,7 @@ public final class FallbackNotes {
 
     /** Whether the report has the note which says that the lower layers were replaced after any failure, even a lost write. */
     public static boolean mayHideViolation(SubmissionResult result) {
-        return notesOf(result.report()).stream().anyMatch(note -> note.has("run.passes-on-reference"));
+        return notesOf(result.report()).stream().anyMatch(note -> note.has(RemarkTrait.ALL_ON_REFERENCE));
     }
 
     /** The notes of {@code report}, without the seed in the command that shows a failure. */
@@ -41,7 +40,7 @@ public final class FallbackNotes {
     }
 
     private static Text withoutSeed(Text note) {
-        return note.key().equals("run.see-own-layers")
+        return note.is(RemarkTrait.WITH_SEED)
                 ? Text.of("run.try-own-layers", note.values().get(0).toString().replaceFirst(" --seed .*", ""))
                 : note;
     }

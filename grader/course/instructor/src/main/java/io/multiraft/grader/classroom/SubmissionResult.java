@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.submission.RemarkTrait;
 import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.StoredText;
 import io.multiraft.grader.text.Text;
@@ -232,7 +233,7 @@ public record SubmissionResult(
 
     /** The status in tables. An upload that cannot be read also has the reason, and a commit without work only that. */
     public Text describeStatus() {
-        if (status == Status.EMPTY && translatableReason().key().equals("feedback.only-handed-out")) {
+        if (status == Status.EMPTY && translatableReason().is(RemarkTrait.WITHOUT_WORK)) {
             return translatableReason();
         }
         return status == Status.UNREADABLE

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -23,12 +22,6 @@ import java.util.stream.Stream;
  * @param puzzles all puzzles, whether they count or not
  */
 public record Scope(Path home, Course course, Assignment assignment, List<Puzzle> puzzles) {
-    /** The keys of the {@link #remarks}. */
-    private static final Set<String> REMARKS = Set.of(
-            "feedback.earlier-lab-missing",
-            "feedback.package-missing",
-            "feedback.only-skeleton",
-            "feedback.not-counted");
 
     /** The scope of the assignment {@code name}. */
     public static Scope of(Path home, String name) {
@@ -140,7 +133,7 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
 
     /** {@code old} remarks about {@code code}, in which those of {@link #remarks} are made anew for today's course. */
     public List<Text> renewed(List<Text> old, StudentCode code) {
-        return Stream.concat(old.stream().filter(remark -> !REMARKS.contains(remark.key())), remarks(code).stream())
+        return Stream.concat(old.stream().filter(remark -> !remark.is(RemarkTrait.OF_SCOPE)), remarks(code).stream())
                 .toList();
     }
 

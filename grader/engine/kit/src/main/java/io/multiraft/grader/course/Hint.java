@@ -3,6 +3,7 @@ package io.multiraft.grader.course;
 
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.load.ExceptionTrait;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,7 @@ public record Hint(String id, JsonNode table) {
     private boolean hasRulesOf(Finding finding) {
         return !finding.rules().isEmpty()
                 && rules().containsAll(finding.rules())
-                && !finding.kind().matches("run\\.(node|code)-threw");
+                && !ExceptionTrait.THROWN.isDeclaredBy(finding.kind());
     }
 
     private static boolean hasArgument(Finding finding, String name, String value) {

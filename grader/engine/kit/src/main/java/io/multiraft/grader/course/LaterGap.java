@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.probe.LambdaNames;
@@ -17,15 +18,10 @@ import java.util.Optional;
  * @param callers the stack below the method, the innermost frame first
  */
 public record LaterGap(Text description, List<StackTraceElement> callers) {
-    /** The kind of such a finding. */
-    public static final String KIND = "tasks.later-gap";
-
-    /** The kind if the method is the student's own, so that only its step is known. */
-    public static final String OWN_METHOD = "tasks.own-gap";
 
     /** Whether a finding of this {@code kind} is such a call. */
     public static boolean isKindOfGap(String kind) {
-        return KIND.equals(kind) || OWN_METHOD.equals(kind);
+        return FindingTrait.LATER_GAP.isDeclaredBy(kind) || FindingTrait.OWN_GAP.isDeclaredBy(kind);
     }
 
     /** Empty unless {@code thrown} or its cause comes from such a method, and {@code test} is part of a check. */
@@ -53,7 +49,7 @@ public record LaterGap(Text description, List<StackTraceElement> callers) {
                 && checked.number() < LabTask.of(todo.step()).size()
                 && caller(callers).isPresent()) {
             String instruction = TodoTexts.ofMessage(todo.getMessage()).toString();
-            return Optional.of(new LaterGap(Text.of(OWN_METHOD, method, todo.step(), instruction), callers));
+            return Optional.of(new LaterGap(Text.of("tasks.own-gap", method, todo.step(), instruction), callers));
         }
         boolean isLater = order > 0
                 || (order == 0
@@ -63,7 +59,7 @@ public record LaterGap(Text description, List<StackTraceElement> callers) {
         }
         Text owner = task.map(each -> Text.of("tasks.of-step", todo.step(), each.heading()))
                 .orElse(Text.of("tasks.step", todo.step()));
-        return Optional.of(new LaterGap(Text.of(KIND, method, owner), callers));
+        return Optional.of(new LaterGap(Text.of("tasks.later-gap", method, owner), callers));
     }
 
     /** The finished service of the reference calls {@code readIndex} of a student's Raft, for example. */

@@ -12,45 +12,20 @@ import java.util.stream.Stream;
 
 /**
  * Turns the sentences of a failed {@link ModelBasedTest} into the events of its story. The trace and the diagram keep all
- * sentences. The sets contain keys of the catalogue.
+ * sentences. Each sentence declares its part in the story with a {@link StoryTrait}.
  *
- * @param results sentences that say how the code has reacted, and so belong to the event before them
- * @param introductions sentences that belong to the event after them
- * @param repetitive events of which only the last one in a series is told
+ * @param introductions the traits of the sentences that belong to the event after them
  * @param isRoutine whether a sentence can be left out of a long story, given the facts of the failure
  */
-public record Folding(
-        Set<String> results, Set<String> introductions, Set<String> repetitive, BiPredicate<Text, Text> isRoutine) {
+public record Folding(Set<StoryTrait> introductions, BiPredicate<Text, Text> isRoutine) {
     /** A story with more events is hard to follow. */
     public static final int MAX_EVENTS = 8;
 
     /** A story with more words is folded too, to leave room for the message. */
     private static final int MAX_WORDS = 130;
 
-    private static final String JOINED = Text.sentences().key();
-
-    /** Each sentence is an event. */
-    public static final Folding NONE = new Folding(Set.of(), Set.of(), Set.of(), (sentence, facts) -> false);
-
-    /** A copy with these {@link #results}. */
-    public Folding withResults(String... keys) {
-        return new Folding(Set.of(keys), introductions, repetitive, isRoutine);
-    }
-
-    /** A copy with these {@link #introductions}. */
-    public Folding withIntroductions(String... keys) {
-        return new Folding(results, Set.of(keys), repetitive, isRoutine);
-    }
-
-    /** A copy with these {@link #repetitive} events. */
-    public Folding withRepetitive(String... keys) {
-        return new Folding(results, introductions, Set.of(keys), isRoutine);
-    }
-
-    /** A copy with this condition for {@link #isRoutine}. */
-    public Folding withRoutine(BiPredicate<Text, Text> condition) {
-        return new Folding(results, introductions, repetitive, condition);
-    }
+    /** No event is routine. */
+    public static final Folding USUAL = new Folding(Set.of(StoryTrait.INTRODUCTION), (sentence, facts) -> false);
 
     /**
      * The events that lead to a failure with these {@code facts}. A short story is complete. A long one keeps its last
@@ -59,8 +34,9 @@ public record Folding(
      * @param repeated those of the sentences that were repeated later, and so may be the last about a subject, too
      */
     List<Text> apply(List<Text> sentences, List<Text> repeated, Text facts) {
-        List<List<Text>> withResults =
-                groups(sentences, (previous, next) -> isOneOf(results, next)).toList();
+        List<List<Text>> withResults = groups(
+                        sentences, (previous, next) -> firstSentence(next).is(StoryTrait.REACTION))
+                .toList();
         List<Text> complete =
                 introduced(withResults.stream().map(Text::sentences).toList());
         if (isShort(complete)) {
@@ -97,15 +73,15 @@ public record Folding(
     }
 
     private List<Text> introduced(List<Text> events) {
-        return groups(events, (previous, next) -> isOneOf(introductions, previous))
+        return groups(events, (previous, next) -> introductions.stream().anyMatch(firstSentence(previous)::is))
                 .map(Text::sentences)
                 .toList();
     }
 
-    private List<Text> withoutSeries(List<Text> events, Set<Text> essential) {
+    private static List<Text> withoutSeries(List<Text> events, Set<Text> essential) {
         return groups(
                         events,
-                        (previous, next) -> isOneOf(repetitive, next)
+                        (previous, next) -> firstSentence(next).is(StoryTrait.REPETITIVE)
                                 && !essential.contains(previous)
                                 && subjectOf(previous).equals(subjectOf(next)))
                 .map(series -> series.size() == 1 ? series.get(0) : Text.of("spec.after-similar", series.getLast()))
@@ -128,14 +104,8 @@ public record Folding(
         return firstSentence(event).parts().limit(2).map(Text::key).toList();
     }
 
-    private static boolean isOneOf(Set<String> keys, Text event) {
-        return !keys.isEmpty() && keys.contains(firstSentence(event).key());
-    }
-
     private static Text firstSentence(Text event) {
         // called for each sentence of each execution while shrinking, where Text.parts is too slow
-        return event.key().equals(JOINED) && !event.isEmpty()
-                ? firstSentence((Text) event.values().get(0))
-                : event;
+        return event.joinsSentences() ? firstSentence((Text) event.values().get(0)) : event;
     }
 }

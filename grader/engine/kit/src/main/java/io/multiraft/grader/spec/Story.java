@@ -18,18 +18,17 @@ import java.util.stream.Stream;
  * so sentences are compared by identity.
  */
 public final class Story {
-    private static final String EVIDENCE = "spec.evidence";
 
     private Story() {}
 
     /** The same words, as evidence. */
     public static Text asEvidence(Text line) {
-        return isEvidence(line) ? line : Text.of(EVIDENCE, line);
+        return isEvidence(line) ? line : Text.of("spec.evidence", line);
     }
 
     /** Whether {@code line} is evidence, or contains some. */
     public static boolean isEvidence(Text line) {
-        return line.has(EVIDENCE);
+        return line.has(StoryTrait.EVIDENCE);
     }
 
     /** For a run that was not recorded: the evidence is the last line about each subject of {@code facts}. */
@@ -90,7 +89,7 @@ public final class Story {
 
     /** Whether {@code line} follows the events, and is none itself. */
     public static boolean isRemark(Text line) {
-        return line.has(RandomSteps.REMARK);
+        return line.has(StoryTrait.REMARK);
     }
 
     /** The last of the {@code sentences} about each {@linkplain Finding#subjects subject} of {@code facts}. */

@@ -58,8 +58,8 @@ public record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optio
     List<String> kindsOfEvents() {
         return test.sentences().stream()
                 .flatMap(event -> event.parts().limit(1))
+                .filter(first -> !first.is(StoryTrait.WAIT))
                 .map(Text::key)
-                .filter(key -> !key.equals("spec.time-passes") && !key.equals("spec.time-passed"))
                 .toList();
     }
 

@@ -89,9 +89,9 @@ class RandomStepsTest {
 
     @Test
     void onlyALongStoryLosesItsRepetitionsAndNeverItsLastEvent() {
-        Folding folding = Folding.NONE.withRepetitive("spec.time-passed");
+        Folding folding = Folding.USUAL;
         List<Text> waits = IntStream.rangeClosed(1, 9)
-                .mapToObj(millis -> Text.of("spec.time-passed", millis))
+                .mapToObj(millis -> Text.of("folded.wait", millis))
                 .toList();
         assertThat(folding.apply(waits.subList(0, 8), List.of(), Text.EMPTY)).hasSize(8);
         assertThat(folding.apply(waits, List.of(), Text.EMPTY))

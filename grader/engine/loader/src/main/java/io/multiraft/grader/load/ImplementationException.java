@@ -50,7 +50,7 @@ public final class ImplementationException extends RuntimeException {
 
     /** Whether this exception is about a {@link #missing} factory. Its text then is a task, which begins with a step. */
     public boolean isMissingFactory() {
-        return text.has("skeleton.no-factory");
+        return text.has(ExceptionTrait.MISSING_FACTORY);
     }
 
     /** The message as a value. Like the message, it has no control characters. */

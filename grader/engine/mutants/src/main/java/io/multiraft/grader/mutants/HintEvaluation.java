@@ -13,6 +13,7 @@ import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.ExceptionTrait;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.PrimaryFailure;
@@ -310,8 +311,7 @@ public final class HintEvaluation {
     /** The English phrases in {@code texts}, except for exceptions and the messages of the code under test. */
     private List<String> english(List<String> texts, Finding finding) {
         Stream<String> messages = finding.facts()
-                .parts()
-                .filter(part -> part.key().equals("sim.thrown-with-message"))
+                .partsWith(ExceptionTrait.TYPE_AND_MESSAGE)
                 .flatMap(part -> part.arguments().stream())
                 .map(argument -> argument.value().toString());
         Stream<String> withTypes = finding.facts().arguments().stream()

@@ -2,6 +2,7 @@
 package io.multiraft.grader.mutants;
 
 import io.multiraft.grader.spec.Story;
+import io.multiraft.grader.spec.StoryTrait;
 import io.multiraft.grader.text.Text;
 import java.math.BigDecimal;
 import java.util.List;
@@ -129,7 +130,7 @@ final class MarkedEvidence {
     }
 
     private Optional<String> gapOf(Text line) {
-        if (Story.isRemark(line) || line.has("run.events-omitted")) {
+        if (Story.isRemark(line) || line.has(StoryTrait.OMISSION)) {
             return Optional.empty();
         }
         String words = line.toString();

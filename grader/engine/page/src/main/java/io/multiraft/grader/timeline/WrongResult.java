@@ -2,6 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.timeline.Timeline.Operation;
@@ -20,13 +21,9 @@ record WrongResult(Finding finding, ClientOperations operations, List<Timeline.E
     private static final Set<Property> ABOUT_RESULTS =
             Set.of(Property.LINEARIZABILITY, Property.EXACTLY_ONCE, Property.HANDOVER);
 
-    /** These findings object to the value that the last Get of their key has returned. */
-    private static final List<String> ABOUT_LAST_READ = List.of(
-            "history.append-lost", "history.appended-key-lost", "history.appended-twice", "history.appends-reordered");
-
     /** The read of a finding that is always about the last one. */
     Optional<Operation> lastRead() {
-        return ABOUT_LAST_READ.stream().anyMatch(finding.facts()::has)
+        return finding.facts().has(FindingTrait.ABOUT_LAST_READ)
                 ? finding.valuesOf(Argument.Type.KEY).findFirst().flatMap(key -> operations.lastRead(key.toString()))
                 : Optional.empty();
     }

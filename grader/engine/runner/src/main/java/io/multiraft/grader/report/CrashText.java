@@ -2,6 +2,7 @@
 package io.multiraft.grader.report;
 
 import com.google.common.collect.Lists;
+import io.multiraft.grader.load.ExceptionTrait;
 import io.multiraft.grader.probe.LambdaNames;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Rearranges the facts about an exception: a headline with its type and place, and then a line for each detail. */
 final class CrashText {
@@ -20,16 +20,18 @@ final class CrashText {
 
     /** Empty unless the facts are about an exception with a known place. */
     static Optional<List<Text>> lines(Text facts) {
-        boolean isOfNode = facts.key().equals("run.node-threw");
-        Optional<Text> exception = partsOf(facts, "load.exception").findFirst();
+        boolean isOfNode = facts.is(ExceptionTrait.THROWN_BY_NODE);
+        Optional<Text> exception = facts.partsWith(ExceptionTrait.EXCEPTION).findFirst();
         Optional<Object> type = exception.flatMap(text -> valueOf(text, "type"));
         Optional<Object> frame = exception.flatMap(text -> valueOf(text, "frame"));
-        if (!(isOfNode || facts.key().equals("run.code-threw")) || type.isEmpty() || frame.isEmpty()) {
+        if (!facts.is(ExceptionTrait.THROWN) || type.isEmpty() || frame.isEmpty()) {
             return Optional.empty();
         }
         Object actor = isOfNode ? facts.values().get(0) : Text.of("report.crash-of-code");
         List<Text> lines = new ArrayList<>();
-        Optional<Object> message = partsOf(exception.get(), "sim.thrown-with-message")
+        Optional<Object> message = exception
+                .get()
+                .partsWith(ExceptionTrait.TYPE_AND_MESSAGE)
                 .findFirst()
                 .map(thrown -> thrown.values().get(1));
         if (message.orElse(null) instanceof Text objection && isOfTest(objection)) {
@@ -39,10 +41,12 @@ final class CrashText {
             lines.add(Text.of("report.crash", actor, shortName(type.get()), shortName(frame.get())));
             message.ifPresent(words -> lines.add(Text.of("report.crash-message", words)));
         }
-        partsOf(exception.get(), "load.at-called-from")
+        exception
+                .get()
+                .partsWith(ExceptionTrait.PLACE_AND_CALLERS)
                 .forEach(place ->
                         lines.add(Text.of("report.crash-callers", place.values().get(1))));
-        for (Text cause : Lists.reverse(partsOf(facts, "load.caused-by").toList())) {
+        for (Text cause : Lists.reverse(facts.partsWith(ExceptionTrait.CAUSE).toList())) {
             lines.add(Text.of(
                     "report.crash-cause", cause.values().get(1), cause.values().get(2)));
         }
@@ -54,11 +58,7 @@ final class CrashText {
 
     /** Whether a callback of the test has thrown. Only then does the message come from the catalogue. */
     private static boolean isOfTest(Text message) {
-        return message.parts().anyMatch(part -> !part.key().equals("sim.get-message-threw"));
-    }
-
-    private static Stream<Text> partsOf(Text text, String key) {
-        return text.parts().filter(part -> part.key().equals(key));
+        return message.parts().anyMatch(part -> !part.is(ExceptionTrait.UNREADABLE_MESSAGE));
     }
 
     private static Optional<Object> valueOf(Text text, String name) {

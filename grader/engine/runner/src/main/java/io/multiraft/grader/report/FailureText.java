@@ -2,6 +2,7 @@
 package io.multiraft.grader.report;
 
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
@@ -33,7 +34,7 @@ public final class FailureText {
             return crash.get().stream().map(GradeReport.Failure::shownLine).toList();
         }
         String whole = GradeReport.Failure.shownLine(facts);
-        if (Columns.width(whole) <= MAX_HEADLINE_COLUMNS || facts.has("run.to-do")) {
+        if (Columns.width(whole) <= MAX_HEADLINE_COLUMNS || facts.has(FindingTrait.TO_DO)) {
             return List.of(whole);
         }
         List<String> lines = new ArrayList<>();

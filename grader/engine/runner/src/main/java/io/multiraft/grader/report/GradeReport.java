@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.check.Cost;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.RuleKind;
@@ -374,7 +375,7 @@ public record GradeReport(
                             .toList(),
                     hint == null ? null : hint.toString(),
                     handout,
-                    facts.has(SKIPPING.key()) ? SKIPPING.key() : finding.kind(),
+                    facts.has(FindingTrait.SKIPPED) ? SKIPPING.key() : finding.kind(),
                     finding.reportedRules(),
                     facts.arguments().stream()
                             .distinct()
@@ -411,8 +412,7 @@ public record GradeReport(
 
         /** Like {@link #singleLine(Text)}, in the reader's language. */
         public static String shownLine(Text facts) {
-            Text translated = facts.parts()
-                    .filter(part -> part.key().equals("run.to-do"))
+            Text translated = facts.partsWith(FindingTrait.TO_DO)
                     .reduce(facts, (all, task) -> all.replace(task, task.withStrings(Failure::shownTask)));
             return singleLine(translated.shown());
         }
@@ -464,12 +464,12 @@ public record GradeReport(
 
         /** Whether the test was skipped, because other tests of its step had already failed for the same reason. */
         public boolean wasSkipped() {
-            return kind.equals(SKIPPING.key());
+            return FindingTrait.SKIPPED.isDeclaredBy(kind);
         }
 
         /** Whether the test was not run, because it needs the student's own code of an earlier lab, which fails. */
         public boolean needsEarlierLab() {
-            return kind.equals("run.needs-earlier-lab");
+            return FindingTrait.NEEDS_EARLIER_LAB.isDeclaredBy(kind);
         }
 
         /** The facts, without the remark that the test was skipped. */

@@ -2,8 +2,7 @@
 package io.multiraft.grader.report;
 
 import io.multiraft.grader.spec.Folding;
-import io.multiraft.grader.spec.PlainValues;
-import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.spec.StoryTrait;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -25,17 +24,17 @@ public record StorySize(long events, long words, boolean largeNumbers) {
     /** Measures {@code failure}. */
     public static StorySize of(GradeReport.Failure failure) {
         List<Text> story = failure.storyTexts().stream()
-                .filter(line -> !line.has("run.shrunk"))
+                .filter(line -> !line.has(StoryTrait.SHRINKING))
                 .toList();
         String words = failure.message() + " " + Text.sentences(story);
         return new StorySize(
                 story.stream()
-                        .filter(line -> !line.has(RandomSteps.REMARK) && !line.has("sim.setup"))
+                        .filter(line -> !line.has(StoryTrait.REMARK) && !line.has(StoryTrait.SETUP))
                         .count(),
                 WORD.matcher(words).results().count(),
                 LARGE_NUMBER.matcher(words).find()
                         && Stream.concat(Stream.of(failure.messageText()), story.stream())
-                                .noneMatch(line -> line.has(PlainValues.SMALL_NUMBERS)));
+                                .noneMatch(line -> line.has(StoryTrait.LARGE_NUMBERS)));
     }
 
     /** Whether a student can take in the failure at a glance. */

@@ -2,9 +2,9 @@
 package io.multiraft.grader.report;
 
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabTask;
-import io.multiraft.grader.course.LaterGap;
 import io.multiraft.grader.report.GradeReport.Status;
 import java.util.Collection;
 import java.util.HashMap;
@@ -76,7 +76,7 @@ public record TaskProgress(String step, Map<String, Status> results) {
     /** Whether a stub that does nothing can lead to {@code finding}. It causes no exception, but may lead into a gap. */
     public static boolean canBeCausedByStub(Finding finding) {
         Property violated = finding.property();
-        return finding.facts().has(LaterGap.KIND)
+        return finding.facts().has(FindingTrait.LATER_GAP)
                 || (violated != null && violated != Property.CRASH && violated != Property.FORBIDDEN_API);
     }
 

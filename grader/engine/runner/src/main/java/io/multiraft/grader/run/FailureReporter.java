@@ -13,7 +13,7 @@ import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScheduleText;
-import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.spec.Story;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Evidence;
 import io.multiraft.grader.timeline.OmittedEvents;
@@ -222,8 +222,7 @@ final class FailureReporter {
     }
 
     private static List<Text> numbered(List<Text> transcript) {
-        Map<Boolean, List<Text>> isRemark =
-                transcript.stream().collect(Collectors.partitioningBy(line -> line.has(RandomSteps.REMARK)));
+        Map<Boolean, List<Text>> isRemark = transcript.stream().collect(Collectors.partitioningBy(Story::isRemark));
         List<Text> events = isRemark.get(false);
         return Stream.concat(
                         IntStream.range(0, events.size()).mapToObj(i -> Text.of("run.numbered", i + 1, events.get(i))),

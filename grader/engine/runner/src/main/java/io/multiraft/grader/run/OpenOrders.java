@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.OrderSeed;
 import io.multiraft.grader.text.Text;
@@ -27,8 +28,7 @@ final class OpenOrders {
         return withPlaces(
                 failure,
                 claimed.facts()
-                        .parts()
-                        .filter(part -> part.key().equals("run.hash-order"))
+                        .partsWith(FindingTrait.OPEN_ORDER)
                         .findFirst()
                         .map(part -> Text.verbatim(part.values().getFirst())));
     }

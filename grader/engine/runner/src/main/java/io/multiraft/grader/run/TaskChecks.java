@@ -2,10 +2,10 @@
 package io.multiraft.grader.run;
 
 import com.google.common.collect.Iterables;
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
-import io.multiraft.grader.course.LaterGap;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
@@ -91,18 +91,14 @@ final class TaskChecks {
     /** Unless the student has asked for its check, a task that reaches an unwritten method of their own is not started. */
     private static void markOwnGap(Tally tally) {
         RunOutcome outcome = tally.lastOutcome();
-        outcome.facts()
-                .parts()
-                .filter(part -> part.key().equals(LaterGap.OWN_METHOD))
-                .findFirst()
-                .ifPresent(gap -> {
-                    Text toDo = Text.of(
-                            "run.to-do",
-                            gap.valueOf("step").orElseThrow(),
-                            gap.valueOf("instruction").orElseThrow());
-                    tally.replaceLast(new RunOutcome.NotStarted(
-                            outcome.totals(), toDo, outcome.lastRun().orElse(null)));
-                });
+        outcome.facts().partsWith(FindingTrait.OWN_GAP).findFirst().ifPresent(gap -> {
+            Text toDo = Text.of(
+                    "run.to-do",
+                    gap.valueOf("step").orElseThrow(),
+                    gap.valueOf("instruction").orElseThrow());
+            tally.replaceLast(new RunOutcome.NotStarted(
+                    outcome.totals(), toDo, outcome.lastRun().orElse(null)));
+        });
     }
 
     /**
@@ -148,7 +144,7 @@ final class TaskChecks {
     private static Text toDo(UnwrittenMethod gap, List<Tally> ofStep) {
         return ofStep.stream()
                 .map(tally -> tally.lastOutcome().facts())
-                .filter(facts -> facts.has("run.to-do")
+                .filter(facts -> facts.has(FindingTrait.TO_DO)
                         && facts.arguments().stream()
                                 .noneMatch(argument -> argument.value().equals(gap.step())))
                 .findFirst()

@@ -2,6 +2,7 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Demand;
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
@@ -95,7 +96,7 @@ final class TestRunner {
 
     /** The outcome of a request that will not end. Any thread may call this. */
     RunOutcome abandon(Text facts) {
-        RunInput endlessRun = facts.has("run.handler-loops") ? inputOf(currentSession) : null;
+        RunInput endlessRun = facts.has(FindingTrait.ENDLESS) ? inputOf(currentSession) : null;
         return new RunOutcome.FailedOutsideRun(RunTotals.NONE, Property.CRASH, facts, endlessRun);
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.course.LaterGap;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.text.Text;
 import java.util.List;
@@ -64,7 +63,7 @@ final class PrimaryFailureTest {
 
     @Test
     void aBrokenRuleComesBeforeTheCallOfAnUnwrittenMethod() {
-        Text call = Text.of(LaterGap.OWN_METHOD, "Replicator.onRejection", "1B", "go back");
+        Text call = Text.of("tasks.own-gap", "Replicator.onRejection", "1B", "go back");
         GradeReport.Test gap = failedTest("gap", "1B", TestKind.TASK, new Finding(Property.CRASH, call));
 
         assertThat(primaryFailure(gap, failedTest("cause", "1B", TestKind.MODEL_BASED, Property.LOG_MATCHING)))

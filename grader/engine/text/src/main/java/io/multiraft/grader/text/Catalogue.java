@@ -24,11 +24,11 @@ import java.util.regex.Pattern;
  *
  * The parameters are in parentheses. The message of a finding names the handouts' rules in square brackets, and
  * the kind of action that it is about in angle brackets. If only certain layers can cause it, their labels follow, as
- * in <code>&#64;raft,kv</code>. {@code AREA_zh.properties} has the Chinese patterns, under the keys alone.
+ * in <code>&#64;raft,kv</code>. Its {@link Trait}s come last, as in {@code +REMARK}. {@code AREA_zh.properties} has the Chinese patterns, under the keys alone.
  */
 public final class Catalogue {
-    private static final Pattern HEAD =
-            Pattern.compile("([\\w.-]+)(?:\\(([\\w,]+)\\))?(?:\\[([\\w.,-]+)])?(?:<([a-z]+)>)?(?:@([a-z,]+))?");
+    private static final Pattern HEAD = Pattern.compile(
+            "([\\w.-]+)(?:\\(([\\w,]+)\\))?(?:\\[([\\w.,-]+)])?(?:<([a-z]+)>)?(?:@([a-z,]+))?" + "(?:\\+([A-Z_,]+))?");
 
     /** The name of a parameter, and perhaps a singular and a plural, between which its value chooses. */
     public static final Pattern PLACEHOLDER = Pattern.compile("\\{([a-z]\\w*)(?:\\|([^|{}]*)\\|([^|{}]*))?}");
@@ -41,6 +41,7 @@ public final class Catalogue {
             List<String> rules,
             Optional<String> action,
             List<String> layers,
+            List<String> traits,
             String pattern) {}
 
     private Catalogue() {}
@@ -74,6 +75,7 @@ public final class Catalogue {
                             items(head.group(3)),
                             Optional.ofNullable(head.group(4)),
                             items(head.group(5)),
+                            items(head.group(6)),
                             bundle.getString(line)));
         }
         return Map.copyOf(entries);

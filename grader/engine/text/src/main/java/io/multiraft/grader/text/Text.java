@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * A message whose words are not chosen yet: a key of the {@link Catalogue}, and a value for each of its parameters.
- * Code selects texts by key and arguments; {@link #shown} chooses the words.
+ * Code selects texts by their {@link Trait}s and arguments; {@link #shown} chooses the words.
  *
  * <p>A value is a {@code Long}, a {@code String} or another text. A string may come from the code under test, so it is
  * only ever inserted, never interpreted.
@@ -149,6 +149,26 @@ public final class Text {
         Stream<Text> inner =
                 values.stream().flatMap(value -> value instanceof Text text ? text.parts() : Stream.empty());
         return key.startsWith(OWN_KEYS) ? inner : Stream.concat(Stream.of(this), inner);
+    }
+
+    /** Whether this message itself declares {@code trait}. */
+    public boolean is(Trait trait) {
+        return trait.isDeclaredBy(key);
+    }
+
+    /** Those of the {@link #parts} that declare {@code trait}. */
+    public Stream<Text> partsWith(Trait trait) {
+        return parts().filter(part -> part.is(trait));
+    }
+
+    /** Whether one of the {@link #parts} declares {@code trait}. */
+    public boolean has(Trait trait) {
+        return partsWith(trait).findAny().isPresent();
+    }
+
+    /** Whether this text consists of {@link #sentences}. */
+    public boolean joinsSentences() {
+        return key.equals(SENTENCES) && !values.isEmpty();
     }
 
     /** Whether one of the {@link #parts} is the message {@code partKey}. */

@@ -13,7 +13,6 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.spec.Cases;
-import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.ChangeResult;
@@ -80,13 +79,6 @@ public final class OptionalStepsModelTest extends SingleServerTest<ScriptStep> i
 
     private boolean hasChanges() {
         return step.equals("1G");
-    }
-
-    @Override
-    protected Folding folding() {
-        return Folding.NONE
-                .withResults("raft-optional.grants", NEW_ROLE)
-                .withIntroductions("raft-optional.group-begins");
     }
 
     @Override

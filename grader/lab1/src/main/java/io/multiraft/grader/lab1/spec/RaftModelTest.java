@@ -16,7 +16,6 @@ import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Cases;
-import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.PlainValues;
 import io.multiraft.grader.spec.RandomSteps;
@@ -172,18 +171,6 @@ public final class RaftModelTest extends SingleServerTest<RaftStep> {
                         factory,
                         seed,
                         RaftCases.situation(profile, seed).with(script.needs())));
-    }
-
-    @Override
-    protected Folding folding() {
-        return Folding.NONE
-                .withResults(NEW_ROLE, "raft-spec.proposes-in-listener", "raft-spec.proposes-in-apply")
-                .withIntroductions(
-                        "spec.group-size",
-                        "raft-spec.all-reply",
-                        "raft-spec.follower-misses-commands",
-                        "raft-spec.requests-lost",
-                        "raft-spec.final-checks");
     }
 
     @Override

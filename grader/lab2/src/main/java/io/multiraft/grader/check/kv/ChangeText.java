@@ -21,7 +21,7 @@ record ChangeText(SimNode node, Optional<ByteString> value, SimNode otherNode, O
     /** Leaves out a command that is long or has an unknown format, because it would only hide the difference. */
     static Text ofEntry(Text command) {
         boolean isLong = command.toString().length() > MAX_COMMAND_CHARACTERS;
-        boolean isUnknown = command.has("sim.bytes") || command.has("result.bytes-with");
+        boolean isUnknown = command.has(ServiceTrait.UNDECODED);
         return isLong || isUnknown ? Text.EMPTY : Text.of("kv.content-of-entry", command);
     }
 

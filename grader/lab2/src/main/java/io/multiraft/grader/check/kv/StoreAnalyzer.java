@@ -42,7 +42,7 @@ public final class StoreAnalyzer implements CallAnalyzer<KvCommand> {
 
     @Override
     public Optional<Cause> explain(Finding finding) {
-        return lastGet.filter(get -> finding.facts().has("kv-spec.wrong-store-reply") && agreesWithState(get))
+        return lastGet.filter(get -> finding.facts().has(ServiceTrait.ABOUT_STORE_REPLY) && agreesWithState(get))
                 .map(get -> lastWrites.get(get.command().getKey()))
                 .map(write -> new Cause(write, Optional.empty()));
     }

@@ -16,7 +16,6 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
-import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.PlainValues;
 import io.multiraft.grader.spec.RandomSteps;
@@ -156,14 +155,6 @@ public final class ClientModelTest extends SimulatedTest<ClientStep> {
             test.stage = stage;
             return test;
         });
-    }
-
-    @Override
-    protected Folding folding() {
-        return Folding.NONE
-                .withResults("kv-spec.client-sends", "kv-spec.client-reports")
-                .withIntroductions("spec.group-size", "kv-spec.config-servers-recover")
-                .withRepetitive("kv-spec.client-sends", "kv-spec.client-gets", "kv-spec.server-replies");
     }
 
     @Override

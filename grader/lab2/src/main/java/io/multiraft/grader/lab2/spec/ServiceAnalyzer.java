@@ -10,6 +10,7 @@ import io.multiraft.grader.check.Diagnosis.WrongAction;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.HandledEvent;
 import io.multiraft.grader.check.RunAnalyzer;
+import io.multiraft.grader.check.kv.ServiceTrait;
 import io.multiraft.grader.lab2.spec.GroupMember.TransferredSnapshot;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Argument;
@@ -30,12 +31,6 @@ import java.util.stream.Stream;
  * snapshot. The judge notices both only after a restart, or on the server that has installed the snapshot.
  */
 final class ServiceAnalyzer implements RunAnalyzer {
-    private static final List<String> ABOUT_STATE = List.of(
-            "kv-spec.wrong-state",
-            "kv-spec.wrong-session-count",
-            "kv-spec.must-be",
-            "kv-spec.wrong-index-after-install",
-            "kv-spec.applied-index-lost");
 
     /** A server after an event, with the latest snapshots that it has taken and installed. */
     private record StoredState(
@@ -98,7 +93,7 @@ final class ServiceAnalyzer implements RunAnalyzer {
 
     @Override
     public Optional<Diagnosis> explain(Finding finding) {
-        if (ABOUT_STATE.stream().noneMatch(finding.facts()::has)) {
+        if (!finding.facts().has(ServiceTrait.ABOUT_STATE)) {
             return Optional.empty();
         }
         return finding.valuesOf(Argument.Type.SERVER)

@@ -27,7 +27,6 @@ import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
-import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.SimulatedTest;
 import io.multiraft.grader.text.Text;
@@ -122,11 +121,6 @@ public final class ServiceModelTest extends SimulatedTest<ServiceStep> {
         this.finalLeaderIndex = random.nextInt(members.size());
         this.clients = new ScriptedClients(situation);
         this.judge = new ServiceJudge(simulation, specification, options, profile, clients.inspections());
-    }
-
-    @Override
-    protected Folding folding() {
-        return Folding.NONE.withIntroductions("spec.group-size");
     }
 
     @Override

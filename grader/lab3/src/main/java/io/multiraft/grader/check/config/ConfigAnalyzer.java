@@ -27,12 +27,6 @@ import java.util.function.IntFunction;
 public final class ConfigAnalyzer implements CallAnalyzer<ConfigCommand> {
     private static final int MAX_CHANGES = 2_000;
 
-    private static final List<String> ABOUT_LAST_CHANGE = List.of(
-            "config.creation",
-            "config.wrong-after-command",
-            "config.reply-and-latest-differ",
-            "config.refusal-changed-version");
-
     /** A command that is not a query. */
     private record Change(Call<ConfigCommand> call, MeasuredState before, MeasuredState after) {
         Optional<Long> createdVersion() {
@@ -109,10 +103,10 @@ public final class ConfigAnalyzer implements CallAnalyzer<ConfigCommand> {
             return Optional.empty();
         }
         Change last = changes.getFirst();
-        if (ABOUT_LAST_CHANGE.stream().anyMatch(finding.facts()::has)) {
+        if (finding.facts().has(ConfigTrait.ABOUT_LAST_CHANGE)) {
             return Optional.of(new Cause(last.call.number(), Optional.empty()));
         }
-        if (finding.facts().has("config.loads-state") && last.before.sameAs(last.after)) {
+        if (finding.facts().has(ConfigTrait.AFTER_LOADING) && last.before.sameAs(last.after)) {
             return Optional.of(last.mistake("config.count-not-stored", last.nBuckets()));
         }
         return isPersistenceRequired

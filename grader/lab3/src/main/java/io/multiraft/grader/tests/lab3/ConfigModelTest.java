@@ -25,7 +25,6 @@ import io.multiraft.grader.lab3.campaign.ConfigDimensions;
 import io.multiraft.grader.lab3.harness.MeasuredState;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
-import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.PlainValues;
@@ -161,11 +160,6 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         Cases.ofRun(ConfigCases.of(profile), runs, trial.seed())
                 .map(steps -> new RandomSteps<>(steps, () -> new ConfigModelTest(trial, profile, stage, situation)))
                 .forEach(trial::runRandomEvents);
-    }
-
-    @Override
-    protected Folding folding() {
-        return Folding.NONE.withRepetitive("config.executes-too");
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.shard.DelayReasons;
 import io.multiraft.grader.check.shard.KnownConfigs;
 import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
+import io.multiraft.grader.check.shard.ShardTrait;
 import io.multiraft.grader.lab1.campaign.ReplicaGroup;
 import io.multiraft.grader.text.Text;
 import io.multiraft.shard.group.Handover;
@@ -32,7 +33,6 @@ import java.util.stream.Stream;
 /** Says what the groups of a stuck {@link SimulatedShardSystem} wait for, and which rule demands it. */
 public record ShardStalls(SimulatedShardSystem system, KnownConfigs configs, DelayReasons delays) {
     private static final String PROGRESS = "general.progress";
-    private static final Set<String> SYMPTOMS = Set.of("shard.not-settled", "shard.migration-incomplete");
 
     /** Says that the groups are not ready. {@link #violationFor} finds the rule. */
     static Text migrationIncomplete() {
@@ -79,9 +79,8 @@ public record ShardStalls(SimulatedShardSystem system, KnownConfigs configs, Del
      * Lets the symptom among the {@code facts} name the rules that the state of the groups shows, unless it has some.
      */
     private Text withRules(Text facts) {
-        return facts.parts()
-                .filter(part -> SYMPTOMS.contains(part.key())
-                        && new Finding(Property.LIVENESS, facts).rules().isEmpty())
+        return facts.partsWith(ShardTrait.UNSETTLED)
+                .filter(_ -> new Finding(Property.LIVENESS, facts).rules().isEmpty())
                 .findFirst()
                 .flatMap(symptom -> rulesOfStall().map(rules -> facts.replace(symptom, symptom.breaking(rules))))
                 .orElse(facts);

@@ -8,6 +8,7 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.HandledEvent;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalyzer;
+import io.multiraft.grader.check.shard.ShardTrait;
 import io.multiraft.grader.text.Text;
 import java.util.EnumMap;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class TxnAnalyzer implements RunAnalyzer {
 
     /** The mistake that can have led to {@code finding}. Other findings than a missing result name their own rules. */
     Optional<Text> mistakeBehind(Finding finding) {
-        boolean isSymptom = finding.rules().isEmpty() || finding.facts().has("txn.no-result");
+        boolean isSymptom = finding.rules().isEmpty() || finding.facts().has(ShardTrait.NO_OUTCOME);
         return Optional.ofNullable(mistakes.get(finding.property()))
                 .filter(any -> isSymptom && !coordinators.usesOtherProtocol());
     }

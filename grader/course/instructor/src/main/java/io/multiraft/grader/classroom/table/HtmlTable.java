@@ -4,7 +4,7 @@ package io.multiraft.grader.classroom.table;
 import com.google.common.html.HtmlEscapers;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.grading.PuzzleGrading;
+import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import java.util.HashMap;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.classroom.FallbackNotes;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
@@ -11,6 +12,7 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.hunt.Rubric;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.submission.RemarkTrait;
 import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
@@ -42,8 +44,6 @@ public record LabGrade(
         List<Correction> corrections) {
     /** Stands for an excused student in tables, and in Canvas. */
     static final String EXCUSED = "EX";
-
-    private static final String LATE_DEDUCTION = "feedback.late-deduction";
 
     /** Whether there is a grade. */
     public enum State {
@@ -113,7 +113,7 @@ public record LabGrade(
 
     /** Whether the rules have charged it for late days, in points or in free days. */
     boolean isCharged() {
-        return notes.stream().anyMatch(note -> note.full().text().key().equals(LATE_DEDUCTION));
+        return notes.stream().anyMatch(note -> note.full().text().is(RemarkTrait.LATE_DEDUCTION));
     }
 
     /** The grade of somebody without a result, for the given {@code reason}. */
@@ -150,7 +150,7 @@ public record LabGrade(
         if (bonus > 0) {
             remarks.add(Text.of("feedback.with-bonus", bonus));
         }
-        stepsWith(result, failure -> failure.kind().equals("run.lab-does-not-compile"))
+        stepsWith(result, failure -> FindingTrait.NOT_COMPILED.isDeclaredBy(failure.kind()))
                 .forEach(step -> remarks.add(Text.of("feedback.part-does-not-compile", step)));
         FallbackNotes.remarkOn(result).ifPresent(remarks::add);
         stepsWith(result, GradeReport.Failure::needsEarlierLab)
@@ -198,7 +198,7 @@ public record LabGrade(
         return grade.with(
                 points * (1 - percent / 100),
                 rule.isSet()
-                        ? Text.of(LATE_DEDUCTION, late, Numbers.text(percent))
+                        ? Text.of("feedback.late-deduction", late, Numbers.text(percent))
                         : Text.of("feedback.no-late-rule", late));
     }
 

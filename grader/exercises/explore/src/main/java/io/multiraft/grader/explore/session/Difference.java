@@ -4,7 +4,7 @@ package io.multiraft.grader.explore.session;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.patch.AbstractDelta;
 import io.multiraft.grader.explore.Position;
-import io.multiraft.grader.grading.Answer;
+import io.multiraft.grader.puzzle.Answer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore.session;
 
-import io.multiraft.grader.grading.Answer;
+import io.multiraft.grader.puzzle.Answer;
 import io.multiraft.grader.runfile.RunFile;
 import java.util.Optional;
 

@@ -4,6 +4,7 @@ package io.multiraft.grader.explore.session;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
@@ -11,13 +12,13 @@ import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.explore.Position.Cause;
 import io.multiraft.grader.explore.Start;
-import io.multiraft.grader.grading.Answer;
-import io.multiraft.grader.grading.PuzzleCode;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.options.LayerOptions;
+import io.multiraft.grader.puzzle.Answer;
 import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.PuzzleCode;
 import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.Purpose;
@@ -70,7 +71,7 @@ public final class RunSession {
     private record Shown(RunView view, Start start) {
         boolean hasEndlessLoop() {
             return view.position().end() != null
-                    && view.position().end().facts().has("run.handler-loops");
+                    && view.position().end().facts().has(FindingTrait.ENDLESS);
         }
     }
 

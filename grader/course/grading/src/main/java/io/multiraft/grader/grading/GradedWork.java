@@ -5,6 +5,7 @@ import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.GradingProgress;

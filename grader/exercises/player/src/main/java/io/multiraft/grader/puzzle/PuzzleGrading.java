@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.grading;
+package io.multiraft.grader.puzzle;
 
 import com.google.common.collect.Multimaps;
 import io.multiraft.grader.course.Course;
@@ -8,8 +8,6 @@ import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.PlayerProcess;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.files.TextFile;
-import io.multiraft.grader.puzzle.Puzzle;
-import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.TestKind;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.grading;
+package io.multiraft.grader.puzzle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,8 +12,6 @@ import io.multiraft.grader.explore.session.Difference;
 import io.multiraft.grader.explore.session.SolvedPuzzles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.puzzle.Puzzle;
-import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.runfile.RunFile;

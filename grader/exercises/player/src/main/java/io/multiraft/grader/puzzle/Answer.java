@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.grading;
+package io.multiraft.grader.puzzle;
 
+import io.multiraft.grader.explore.EndTrait;
 import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.explore.Position.Cause;
-import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.text.Text;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public record Answer(Position faulty, Optional<Position> correct, Optional<Text>
     /** Whether the process that played the run has ended, so that nothing is known about the answer. */
     public boolean wasInterrupted() {
         Position.End end = correct.orElse(faulty).end();
-        return end != null && end.facts().has("explore.process-ended");
+        return end != null && end.facts().has(EndTrait.INTERRUPTED);
     }
 
     /** Whether only the faulty system is harmed. */

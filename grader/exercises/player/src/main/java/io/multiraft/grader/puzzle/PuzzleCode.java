@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.grading;
+package io.multiraft.grader.puzzle;
 
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.course.Course;
@@ -17,7 +17,6 @@ import io.multiraft.grader.load.ReferenceJar;
 import io.multiraft.grader.mutants.BadPatchException;
 import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchedReference;
-import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.explore.Position.Cause;
 import io.multiraft.grader.explore.Position.End;
+import io.multiraft.grader.load.ExceptionTrait;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.run.InteractiveRuns;
 import io.multiraft.grader.run.RunInput;
@@ -211,8 +212,9 @@ final class Exploration {
         if (start.goal() != null && currentLine > 0 && thrown instanceof NodeFailure failure) {
             // the player has not written this code, so a place in it would explain nothing
             simulation.powerOff(simulation.node(failure.node()), 0);
-            String key =
-                    failure.activityText().has("sim.handled-start") ? "explore.cannot-restart" : "explore.stops-itself";
+            String key = failure.activityText().has(ExceptionTrait.WHILE_STARTING)
+                    ? "explore.cannot-restart"
+                    : "explore.stops-itself";
             end = new End(Cause.FAILURE, currentLine, null, Text.of(key, failure.node()));
             return;
         }

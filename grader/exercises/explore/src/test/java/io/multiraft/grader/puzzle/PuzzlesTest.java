@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.grading;
+package io.multiraft.grader.puzzle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.puzzle.Puzzle;
-import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.text.Language;
 import java.nio.file.Path;
 import java.util.List;
