@@ -9,7 +9,9 @@ const ERROR = 1;
 const TIME_LIMIT_MILLIS = 20 * 60_000;
 
 const [program, folder, workspace] = process.argv.slice(2);
-const server = spawn(program, ["-data", workspace, "--jvm-arg=-Xmx2g"], { stdio: ["pipe", "pipe", "ignore"] });
+// With the single thread that this pool has on two cores, a search and the server's indexer can wait for each other.
+const options = ["--jvm-arg=-Xmx2g", "--jvm-arg=-Djava.util.concurrent.ForkJoinPool.common.parallelism=4"];
+const server = spawn(program, ["-data", workspace, ...options], { stdio: ["pipe", "pipe", "ignore"] });
 const signal = AbortSignal.timeout(TIME_LIMIT_MILLIS);
 const received = new EventEmitter();
 /** @type {Map<string, string[]>} */

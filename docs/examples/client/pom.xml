@@ -29,7 +29,6 @@
   </dependencies>
 
   <build>
-    <sourceDirectory>.</sourceDirectory>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -65,7 +65,7 @@ public final class StudentRepository {
             "docs/computers.md",
             "docs/running.md",
             "docs/client.md",
-            "docs/examples/client/Example.java",
+            "docs/examples/client/src/main/java/Example.java",
             "docs/other-languages.md",
             "docs/export.md",
             "docs/cluster-page.md",

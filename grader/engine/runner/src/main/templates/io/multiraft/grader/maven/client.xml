@@ -16,7 +16,6 @@
 
   <!-- Maven uses the grader where it is, so no mirror and no cache is involved. -->
   <build>
-    <sourceDirectory>.</sourceDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -208,7 +208,7 @@ class ExportAndImportTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath,
-                "docs/examples/client/Example.java",
+                "docs/examples/client/src/main/java/Example.java",
                 first);
     }
 }
