@@ -5,6 +5,7 @@ import com.google.common.base.Throwables;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.ServerCode;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -12,18 +13,22 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.LayerOptions;
 import io.multiraft.grader.report.Purpose;
+import io.multiraft.grader.report.TextReport;
+import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.GradingProgress;
 import io.multiraft.grader.run.GradingRequest;
 import io.multiraft.grader.run.Selection;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.host.transport.Routes;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -48,6 +53,7 @@ final class TrainingRun {
             Lab.commandLine();
             grade(ImplementationChoice.all("reference"));
             useCluster(Path.of(args[0]));
+            failWarmUp(Path.of(args[0]).resolveSibling("student").toAbsolutePath());
         } catch (RuntimeException e) {
             System.err.println(Throwables.getStackTraceAsString(e));
         } finally {
@@ -60,6 +66,22 @@ final class TrainingRun {
         GradingRequest request = GradingRequest.of(
                 LabHome.path(), Purpose.PRACTICE, choice, Selection.of(tests).withRandomRuns(1));
         Json.toIndentedText(Grading.execute(request, GradingProgress.NONE).report());
+    }
+
+    /** What a student waits for most often: new code is compiled, fails a test, and gets a report with a page. */
+    private static void failWarmUp(Path folder) {
+        Path home = LabHome.path();
+        String neverCompiled = "// " + UUID.randomUUID() + "\n";
+        Skeleton skeleton = Skeleton.of(home, "lab1");
+        Path module = folder.resolve(skeleton.module());
+        skeleton.files().forEach((name, source) -> FileAccess.write(module.resolve(name), source + neverCompiled));
+        Selection warmUp = Selection.of(new TestCatalogue().select(List.of("0A")));
+        GradingRequest request = GradingRequest.of(
+                        home, Purpose.PRACTICE, ImplementationChoice.all(folder.toString()), warmUp)
+                .with(GradingRequest.Detail.FIRST_FAILURE)
+                .with(new FailurePages(folder.resolve("failures")));
+        new TextReport(new PrintWriter(Writer.nullWriter()), home, TextReport.Extent.DETAILS)
+                .print(Grading.execute(request, GradingProgress.NONE).report(), 1);
     }
 
     private static void useCluster(Path folder) {
