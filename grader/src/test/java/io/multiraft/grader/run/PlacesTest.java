@@ -23,6 +23,7 @@ class PlacesTest {
             aCandidateNeedsTheVotesOfAMajorityInItsOwnTerm;           RaftNode;   context.cancelTimer\\(ELECTION_TIMER\\);      votedFor.stream().skip(1).findAny().get(); The code got as far as; RaftNode.becomeLeaderIfElected
             aFollowerCommitsOnlyEntriesKnownToMatchTheLeadersLog;     RaftNode;   prevLogIndex \\+ request.getEntriesCount\\(\\)\\)\\); log.lastIndex()));        n1 called StateMachine.apply;  RaftNode.applyCommitted
             aLeaderCommitsTheEntriesThatAFollowerAcknowledges;        RaftNode;   index > commitIndex && log.term;              index < 0 && log.term;           n1 went no further;            RaftNode.advanceCommitIndex
+            aServerFollowsFigure2WhenItReplicatesEntries;             RaftNode;   Accepted\\(log.lastIndex\\(\\),;              Accepted(log.lastIndex() + 1,;   The result was returned at;    RaftNode.propose
             """)
     void theReportNamesTheLineThatHasActed(
             String test,

@@ -13,8 +13,10 @@ import java.util.Optional;
 public enum ActionKind {
     /** It has sent a wrong request, or too many. */
     REQUEST,
-    /** It has sent a wrong reply, returned a wrong value, or passed a wrong result to a callback. */
+    /** It has sent a wrong reply, passed a wrong result to a callback, or returned one in a test without a simulation. */
     REPLY,
+    /** In a simulation, it has returned a wrong value from the last call of the test, such as {@code propose}. */
+    RETURN,
     /** It has stored wrong data, or too much. */
     WRITE,
     /** It has passed an entry or a snapshot to the state machine. */

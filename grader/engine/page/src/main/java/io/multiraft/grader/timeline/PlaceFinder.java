@@ -74,6 +74,13 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
 
     /** The event at which the page opens, and then the marked ones from the last to the first. */
     private Stream<Integer> suspects() {
+        if (kind().equals(Optional.of(ActionKind.RETURN))) { // no other event has returned that value
+            return run.before(run.size())
+                    .filter(event -> run.event(event).kind == EventKind.TASK)
+                    .limit(1)
+                    .filter(run::hasOwnCode)
+                    .boxed();
+        }
         Timeline timeline = explanation.timeline();
         Optional<Integer> named =
                 run.laneNamedIn(cause).filter(lane -> run.latestOf(lane).anyMatch(run::hasOwnCode));
@@ -119,6 +126,7 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
         Optional<Found> action = switch (kind().get()) {
             case REQUEST -> preferringLast(event, sent -> !sent.reply);
             case REPLY -> preferringLast(event, sent -> sent.reply).or(() -> result(event));
+            case RETURN -> returned(event);
             case WRITE -> write(event);
             case APPLY -> call(event, Set.of("StateMachine.apply", "StateMachine.install"));
             case EXECUTE -> call(event, Set.of("Application.execute", "Application.read"));
@@ -175,12 +183,16 @@ record PlaceFinder(RecordedRun run, Explanation explanation, Finding cause) {
 
     private Optional<Found> result(int event) {
         if (run.event(event).kind == EventKind.DIRECT) {
-            return at(event, lines(event).thatReturned(), place -> Text.of("place.result", place));
+            return returned(event);
         }
         return at(
                 event,
                 lines(event).thatCalled(Set.of("Consumer.accept")),
                 place -> Text.of("place.callback", actor(event), place));
+    }
+
+    private Optional<Found> returned(int event) {
+        return at(event, lines(event).thatReturned(), place -> Text.of("place.result", place));
     }
 
     private Optional<Found> write(int event) {
