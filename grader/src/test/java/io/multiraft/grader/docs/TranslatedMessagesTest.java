@@ -70,7 +70,7 @@ class TranslatedMessagesTest {
             Properties properties = new Properties();
             properties.load(new StringReader(FileAccess.read(file)));
             Maps.fromProperties(properties)
-                    .forEach((head, pattern) -> patterns.put(head.replaceAll("[(\\[].*", ""), pattern));
+                    .forEach((head, pattern) -> patterns.put(head.replaceAll("[(\\[+].*", ""), pattern));
         }
         assertThat(patterns).isNotEmpty();
         return patterns;
