@@ -259,10 +259,15 @@ final class TestRunner {
         private boolean executed;
         private Optional<Throwable> thrown = Optional.empty();
 
+        /** Why JUnit has refused the test. This exception has no stack trace, but is not one of the code under test. */
+        private Optional<Throwable> refusal = Optional.empty();
+
         @Override
         public void executionFinished(TestIdentifier test, TestExecutionResult result) {
             executed |= test.isTest();
-            if (result.getStatus() != TestExecutionResult.Status.SUCCESSFUL) {
+            if (test.getParentIdObject().isEmpty()) {
+                refusal = result.getThrowable();
+            } else if (result.getStatus() != TestExecutionResult.Status.SUCCESSFUL) {
                 thrown = result.getThrowable();
             }
         }
@@ -277,6 +282,9 @@ final class TestRunner {
                 metrics.traceHash(),
                 metrics.coverage(),
                 metrics.costs().all());
+        if (result.refusal.isPresent()) {
+            return new RunOutcome.GraderError(totals, Text.verbatim(result.refusal.get()));
+        }
         if (result.thrown.isPresent()) {
             Throwable thrown = result.thrown.get();
             return LaterGap.reachedBy(request.test().name(), thrown)
