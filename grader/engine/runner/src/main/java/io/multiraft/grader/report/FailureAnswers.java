@@ -77,7 +77,7 @@ public final class FailureAnswers {
         // Only randomized tests have a schedule. For them, the story is the list of faults.
         boolean hasEvents = failure.schedule() == null;
         List<Text> story = hasEvents ? Story.shortened(failure.storyTexts(), Folding.MAX_EVENTS) : failure.storyTexts();
-        paragraphs.printAll(
+        paragraphs.printList(
                 Text.format(hasEvents ? "report.label-events" : "report.label-faults"),
                 story.stream()
                         .map(line -> UntrustedText.printable(line.shown()))

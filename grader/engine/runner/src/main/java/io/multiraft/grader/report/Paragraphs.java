@@ -9,6 +9,7 @@ import java.util.List;
 public record Paragraphs(PrintWriter out, int width) {
     private static final int LABEL_WIDTH = 12;
     private static final int CODE_INDENT = 2;
+    private static final int ITEM_INDENT = "1. ".length();
 
     /** Prints a paragraph; nothing if {@code text} is null. */
     public void print(String label, String text) {
@@ -18,6 +19,18 @@ public record Paragraphs(PrintWriter out, int width) {
                 out.println(indent + line);
                 indent = " ".repeat(LABEL_WIDTH);
             }
+        }
+    }
+
+    /** Prints a list. The further lines of an item are indented, so that none can be taken for the next item. */
+    void printList(String label, List<String> items) {
+        String indent = Columns.padded("  " + label, LABEL_WIDTH);
+        for (String item : items) {
+            for (String line : Columns.wrapped(item, width - LABEL_WIDTH - ITEM_INDENT)) {
+                out.println(indent + line);
+                indent = " ".repeat(LABEL_WIDTH + ITEM_INDENT);
+            }
+            indent = " ".repeat(LABEL_WIDTH);
         }
     }
 
