@@ -80,8 +80,8 @@ public final class SubmitCommand extends Subcommand {
                     Text.format("feedback.wrote-archive", archive, code.files().size()));
             code.files().keySet().forEach(file -> printLine("  " + file));
             Stream.concat(code.remarks().stream(), scope.remarks(code).stream())
-                    .forEach(remark -> printLine(
-                            Text.format(remark.has(RemarkTrait.HARMLESS) ? "report.note" : "usage.warning", remark)));
+                    .forEach(remark -> printLine(Text.format(
+                            remark.has(RemarkTrait.COSTS_NO_POINTS) ? "report.note" : "usage.warning", remark)));
             FileAccess.writeAll(folder.path().resolve("code"), code.files());
             return grade(chosen, work, folder.path().resolve("code"), archive);
         } catch (RejectedSubmissionException e) {

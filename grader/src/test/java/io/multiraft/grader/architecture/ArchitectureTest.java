@@ -17,11 +17,8 @@ import com.tngtech.archunit.core.domain.JavaEnumConstant;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.multiraft.grader.docs.GraderSources;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Trait;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -217,18 +214,18 @@ class ArchitectureTest {
     }
 
     private static Map<String, String> groupsByModule() {
-        Map<String, String> groups = new HashMap<>(Map.of("grader", "command line"));
-        for (Path folder : FileAccess.list(GraderSources.HOME.resolve("grader"))) {
-            String name = folder.getFileName().toString();
-            if (Files.exists(folder.resolve("pom.xml"))) {
-                groups.put(name, "labs");
-            } else if (Files.isDirectory(folder)) {
-                FileAccess.list(folder).stream()
-                        .filter(module -> Files.exists(module.resolve("pom.xml")))
-                        .forEach(module -> groups.put(module.getFileName().toString(), name));
-            }
+        return GraderSources.allModules().stream()
+                .collect(Collectors.toMap(module -> module.getFileName().toString(), ArchitectureTest::groupOfModule));
+    }
+
+    private static String groupOfModule(Path module) {
+        Path grader = GraderSources.HOME.resolve("grader");
+        if (module.equals(grader)) {
+            return "command line";
         }
-        return groups;
+        return module.getParent().equals(grader)
+                ? "labs"
+                : module.getParent().getFileName().toString();
     }
 
     /** A decision asks for a {@link Trait}, which the message declares where it is defined. */

@@ -33,6 +33,13 @@ public final class GraderSources {
 
     /** The folders of the modules. */
     public static List<Path> modules() {
+        return allModules().stream()
+                .filter(folder -> Stream.of("host", "client", "testing").noneMatch(folder::endsWith))
+                .toList();
+    }
+
+    /** The same, with the modules that the other methods leave out. */
+    public static List<Path> allModules() {
         Path grader = HOME.resolve("grader");
         return Stream.concat(FileAccess.list(grader).stream(), Stream.of(grader))
                 .filter(Files::isDirectory)
@@ -40,7 +47,6 @@ public final class GraderSources {
                         ? Stream.of(folder)
                         : FileAccess.list(folder).stream())
                 .filter(folder -> folder.resolve("pom.xml").toFile().isFile())
-                .filter(folder -> Stream.of("host", "client", "testing").noneMatch(folder::endsWith))
                 .toList();
     }
 

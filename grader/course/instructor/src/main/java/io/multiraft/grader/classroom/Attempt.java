@@ -13,7 +13,6 @@ import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.download.Uncertainty;
 import io.multiraft.grader.submission.Commit;
-import io.multiraft.grader.submission.RemarkTrait;
 import io.multiraft.grader.submission.UploadDetails;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,9 +70,7 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
     /** Whether its name leaves {@code what} unclear. */
     public boolean has(Uncertainty what) {
         return origin.uncertainties() == null
-                ? arrival.translatableRemarks().stream()
-                        .anyMatch(remark -> remark.is(
-                                what == Uncertainty.OWNER ? RemarkTrait.UNCERTAIN_OWNER : RemarkTrait.UNCERTAIN_TEAM))
+                ? arrival.translatableRemarks().stream().anyMatch(remark -> remark.is(what.trait()))
                 : origin.uncertainties().contains(what);
     }
 

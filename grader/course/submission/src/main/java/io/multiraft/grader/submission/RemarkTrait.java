@@ -5,10 +5,10 @@ import io.multiraft.grader.text.Trait;
 
 /** What the grading of a class needs to know about a remark, which may have been stored long ago. */
 public enum RemarkTrait implements Trait {
-    /** {@link Scope#remarks} makes it, so it depends on today's course. */
-    OF_SCOPE,
-    /** It costs no points, and so is no warning. */
-    HARMLESS,
+    /** {@link Scope#remarks} makes the remark, so it depends on today's course. */
+    DEPENDS_ON_COURSE,
+    /** The remark costs no points, and so is not a warning. */
+    COSTS_NO_POINTS,
     /** A commit has only the code that was handed out. */
     WITHOUT_WORK,
     /** The name of an upload fits several students. */
@@ -21,6 +21,6 @@ public enum RemarkTrait implements Trait {
     TEST_ON_REFERENCE,
     /** The lower layers were replaced after any failure, even after a lost write. */
     ALL_ON_REFERENCE,
-    /** Its value is a command that shows the seed. */
+    /** The value of the remark is a command that shows the seed. */
     WITH_SEED
 }

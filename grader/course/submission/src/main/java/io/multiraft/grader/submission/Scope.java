@@ -133,7 +133,9 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
 
     /** {@code old} remarks about {@code code}, in which those of {@link #remarks} are made anew for today's course. */
     public List<Text> renewed(List<Text> old, StudentCode code) {
-        return Stream.concat(old.stream().filter(remark -> !remark.is(RemarkTrait.OF_SCOPE)), remarks(code).stream())
+        return Stream.concat(
+                        old.stream().filter(remark -> !remark.is(RemarkTrait.DEPENDS_ON_COURSE)),
+                        remarks(code).stream())
                 .toList();
     }
 

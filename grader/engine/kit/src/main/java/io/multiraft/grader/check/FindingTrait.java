@@ -9,7 +9,7 @@ public enum FindingTrait implements Trait {
     TO_DO,
     /** The check of a task has reached the gap of a later task. */
     LATER_GAP,
-    /** It has reached an unwritten method that the student has added. */
+    /** The run has reached an unwritten method that the student has added. */
     OWN_GAP,
     /** The test was skipped, because others of its step had failed for the same reason. */
     SKIPPED,
@@ -19,8 +19,8 @@ public enum FindingTrait implements Trait {
     NOT_COMPILED,
     /** A handler does not return. */
     ENDLESS,
-    /** Its value has the places at which the code uses an order that Java leaves open. */
+    /** The value of the finding has the places at which the code uses an order that Java leaves open. */
     OPEN_ORDER,
-    /** It objects to the value that the last Get of its key has returned. */
+    /** The finding objects to the value that the last Get of its key has returned. */
     ABOUT_LAST_READ
 }

@@ -25,7 +25,8 @@ public record Folding(Set<StoryTrait> introductions, BiPredicate<Text, Text> isR
     private static final int MAX_WORDS = 130;
 
     /** No event is routine. */
-    public static final Folding USUAL = new Folding(Set.of(StoryTrait.INTRODUCTION), (sentence, facts) -> false);
+    public static final Folding WITHOUT_ROUTINE =
+            new Folding(Set.of(StoryTrait.INTRODUCTION), (sentence, facts) -> false);
 
     /**
      * The events that lead to a failure with these {@code facts}. A short story is complete. A long one keeps its last

@@ -81,7 +81,7 @@ public abstract class ModelBasedTest<S> {
 
     /** How the {@link #sentences} become a story if the test fails. */
     protected Folding folding() {
-        return Folding.USUAL;
+        return Folding.WITHOUT_ROUTINE;
     }
 
     /** What has happened so far: a sentence for each step that had an effect. The list may be changed. */

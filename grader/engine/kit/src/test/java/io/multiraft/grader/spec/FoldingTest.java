@@ -28,13 +28,13 @@ class FoldingTest {
 
     @Test
     void aShortStoryHidesNothingEvenWithinAnEvent() {
-        assertThat(story(Folding.USUAL, "folded.down-as-reaction", 3, "n9"))
+        assertThat(story(Folding.WITHOUT_ROUTINE, "folded.down-as-reaction", 3, "n9"))
                 .containsExactly("n1 is down. n2 is down. n3 is down.");
     }
 
     @Test
     void mergingNeverHidesTheLastEventOfAServerThatTheFailureNames() {
-        assertThat(story(Folding.USUAL, "folded.down", 20, "n5"))
+        assertThat(story(Folding.WITHOUT_ROUTINE, "folded.down", 20, "n5"))
                 .containsExactly(
                         "The last of several similar events: n5 is down.",
                         "The last of several similar events: n20 is down.");

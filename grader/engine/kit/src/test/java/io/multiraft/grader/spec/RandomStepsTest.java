@@ -89,7 +89,7 @@ class RandomStepsTest {
 
     @Test
     void onlyALongStoryLosesItsRepetitionsAndNeverItsLastEvent() {
-        Folding folding = Folding.USUAL;
+        Folding folding = Folding.WITHOUT_ROUTINE;
         List<Text> waits = IntStream.rangeClosed(1, 9)
                 .mapToObj(millis -> Text.of("folded.wait", millis))
                 .toList();

@@ -9,7 +9,7 @@ public enum ExceptionTrait implements Trait {
     MISSING_FACTORY,
     /** The code under test has thrown an exception. */
     THROWN,
-    /** It has done so in a handler. The values are the node, the exception and the activity. */
+    /** A handler has thrown an exception. The values are the node, the exception and the activity. */
     THROWN_BY_NODE,
     /** The activity is the start of the node. */
     WHILE_STARTING,
@@ -17,7 +17,7 @@ public enum ExceptionTrait implements Trait {
     EXCEPTION,
     /** The type and the message of an exception. */
     TYPE_AND_MESSAGE,
-    /** It stands for a message that could not be read. */
+    /** The text stands for a message that could not be read. */
     UNREADABLE_MESSAGE,
     /** A place, and the methods that have led to it. */
     PLACE_AND_CALLERS,

@@ -7,7 +7,7 @@ import io.multiraft.grader.text.Trait;
 public enum RaftStoryTrait implements Trait {
     /** The latest one of its kind stays in the list, however long ago it was. */
     TURNING_POINT,
-    /** It uses the notation for entries, which a remark then explains. */
+    /** The sentence uses the notation for entries, which a remark then explains. */
     NAMES_ENTRIES,
     /** The test proposes a command. */
     PROPOSAL

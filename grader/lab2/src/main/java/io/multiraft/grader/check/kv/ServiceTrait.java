@@ -5,12 +5,12 @@ import io.multiraft.grader.text.Trait;
 
 /** What the analysis of a failed service needs to know about a message. */
 public enum ServiceTrait implements Trait {
-    /** It objects to the service's state. */
+    /** The finding objects to the service's state. */
     ABOUT_STATE,
-    /** It objects to a reply of the store. */
+    /** The finding objects to a reply of the store. */
     ABOUT_STORE_REPLY,
     /** A client has not acted in time. */
     LATE_CLIENT,
-    /** It stands for a command that is known only as bytes. */
+    /** The phrase stands for a command that is known only as bytes. */
     UNDECODED
 }

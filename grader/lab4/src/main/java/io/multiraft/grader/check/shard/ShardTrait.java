@@ -5,11 +5,11 @@ import io.multiraft.grader.text.Trait;
 
 /** What the analysis of a failed sharded service needs to know about a message. */
 public enum ShardTrait implements Trait {
-    /** It objects to data that an earlier event has left. */
+    /** The finding objects to data that an earlier event has left. */
     ABOUT_CONTENT,
-    /** It objects to the sessions of a bucket. */
+    /** The finding objects to the sessions of a bucket. */
     ABOUT_SESSIONS,
-    /** It objects to the value that a read has returned. */
+    /** The finding objects to the value that a read has returned. */
     WRONG_READ,
     /** A request has got no reply. */
     NO_REPLY,
@@ -27,12 +27,12 @@ public enum ShardTrait implements Trait {
     WAITING_NEIGHBOUR,
     /** A copy that is no longer needed is still stored. */
     UNDELETED_COPY,
-    /** It only says that the groups are not ready, so their state must show the rule. */
+    /** The finding only says that the groups are not ready, so their state must show the rule. */
     UNSETTLED,
     /** An event in which a neighbour asks for a chunk, or sends one. */
     TRANSFER,
-    /** It describes a chunk. */
+    /** The phrase describes a chunk. */
     CHUNK,
-    /** It describes a Delete. */
+    /** The phrase describes a Delete. */
     DELETE
 }

@@ -17,6 +17,7 @@ import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.UploadReader;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.classroom.table.Doubt;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.PlatformGrades;
 import io.multiraft.grader.submission.Commit;
@@ -187,11 +188,13 @@ record DownloadImport(Request request, Optional<Roster> roster, ClassState state
     }
 
     /** A deadline counts even if no grade is open because of it, since the code may still have to be graded. */
-    private static List<String> waitsIn(GradeTable table) {
+    private static List<Wait> waitsIn(GradeTable table) {
         return table.rows().stream()
                 .flatMap(row -> row.standings().values().stream())
                 .map(standing ->
-                        standing.awaitsDownload() + " " + standing.computed().doubts())
+                        new Wait(standing.awaitsDownload(), standing.computed().doubts()))
                 .toList();
     }
+
+    private record Wait(boolean awaitsDownload, List<Doubt> doubts) {}
 }
