@@ -104,10 +104,12 @@ public final class ScheduleText {
         return switch (selector) {
             case "all" -> Text.of("sim.all-nodes");
             case "leader" -> Text.of("sim.the-leader");
+            case "followers" -> Text.of("sim.the-followers");
+            case "clients" -> Text.of("sim.the-clients");
             case "subject" -> Text.of("sim.that-node");
             case "!leader", "!subject" -> Text.of("sim.other-nodes");
             default ->
-                selector.startsWith("!") ? Text.of("sim.all-except", selector.substring(1)) : Text.verbatim(selector);
+                selector.startsWith("!") ? Text.of("sim.all-except", name(selector.substring(1))) : Text.verbatim(selector);
         };
     }
 
