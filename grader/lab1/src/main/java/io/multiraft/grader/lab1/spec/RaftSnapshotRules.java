@@ -2,10 +2,8 @@
 package io.multiraft.grader.lab1.spec;
 
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
-import static io.multiraft.grader.lab1.spec.JudgedServer.violation;
 
 import io.multiraft.grader.check.Limit;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
@@ -110,19 +108,7 @@ final class RaftSnapshotRules {
         lateConfirmations.remove(follower);
         List<SnapshotRecord> records = recordsByIndex.computeIfAbsent(
                 index, last -> CommandList.ofLog(n1.log().prefix(last)).records());
-        long end = chunk.getOffset() + chunk.getRecordsCount();
-        boolean endsCorrectly =
-                chunk.getOffset() >= 0 && (chunk.getDone() ? end == records.size() : end <= records.size());
-        if (!endsCorrectly
-                || !records.subList((int) chunk.getOffset(), (int) end).equals(chunk.getRecordsList())) {
-            Object done = chunk.getDone() ? "done" : Text.of("raft-spec.not-done");
-            Text problem = endsCorrectly
-                    ? Text.of("raft-spec.other-records")
-                    : Text.of("raft-spec.size-of-state", records.size());
-            Text facts =
-                    Text.of("raft-spec.wrong-chunk", index, chunk.getOffset(), chunk.getRecordsCount(), done, problem);
-            throw violation(Property.PROTOCOL, isFirstChunk ? facts.breaking("1D.8") : facts.breaking("1D.9", "1D.8"));
-        }
+        ChunkContent.check(chunk, records, isFirstChunk);
     }
 
     /** 1D.9: a leader resends a lost chunk. It resends earlier chunks only if the follower asks for them. */

@@ -113,7 +113,7 @@ final class Lab1PaperSnapshotTests {
         n3.answerChunk(thirdAttempt);
         long nextOffset = thirdAttempt.request().getRecordsCount();
         Incoming<InstallSnapshotRequest> second = transfer.awaitChunk(nextOffset); // this chunk is delayed, too
-        Incoming<InstallSnapshotRequest> repeated = transfer.awaitChunk(any -> true, Text.of("raft-tests.a-chunk"));
+        Incoming<InstallSnapshotRequest> repeated = transfer.awaitAnyChunk();
         long offset = repeated.request().getOffset();
         n1.require(offset >= nextOffset, SEND_SNAPSHOT, Text.of("raft-tests.earlier-chunk-resent", nextOffset, offset));
         n3.restart();
@@ -129,6 +129,8 @@ final class Lab1PaperSnapshotTests {
             n3.answerChunk(third);
             transfer.awaitChunk(/* offset= */ 0);
         }
+        transfer.restartFollowerBeforeLastChunk();
+        transfer.awaitChunk(/* offset= */ 0);
 
         n3.delayChunks(false);
         commit(n1, "next", n3);

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -157,6 +158,16 @@ public final class ScriptedFollower {
     /** Index of the last log entry. */
     long lastLogIndex() {
         return peer.log().lastIndex();
+    }
+
+    /** The state after the entry at {@code index}; empty unless the log has all entries up to it. */
+    Optional<List<SnapshotRecord>> stateAfter(long index) {
+        if (peer.log().snapshotIndex() > 0 || index < 1 || index > lastLogIndex()) {
+            return Optional.empty();
+        }
+        LogEntry[] log =
+                LongStream.rangeClosed(1, index).mapToObj(peer.log()::get).toArray(LogEntry[]::new);
+        return Optional.of(ScriptedSnapshot.afterEntry(log, log.length).records());
     }
 
     /** The last index of the snapshot that the follower has installed last; 0 if there is none. */

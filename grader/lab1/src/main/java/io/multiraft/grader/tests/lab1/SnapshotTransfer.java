@@ -13,6 +13,7 @@ import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
+import io.multiraft.grader.lab1.spec.ChunkContent;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
@@ -104,8 +105,12 @@ record SnapshotTransfer(RaftNodeUnderTest n1, ScriptedFollower n2, ScriptedFollo
         return awaitChunk(next -> next == offset, Text.of("raft-tests.chunk-at", offset));
     }
 
-    /** The same for any of the expected offsets. */
-    Incoming<InstallSnapshotRequest> awaitChunk(LongPredicate isExpected, Text description) {
+    /** The same for any offset. */
+    Incoming<InstallSnapshotRequest> awaitAnyChunk() {
+        return awaitChunk(any -> true, Text.of("raft-tests.a-chunk"));
+    }
+
+    private Incoming<InstallSnapshotRequest> awaitChunk(LongPredicate isExpected, Text description) {
         n3.delayChunks(true);
         Duration end = n1.now().plus(TIMEOUT);
         Optional<Incoming<InstallSnapshotRequest>> chunk = Optional.empty();
@@ -120,12 +125,25 @@ record SnapshotTransfer(RaftNodeUnderTest n1, ScriptedFollower n2, ScriptedFollo
                 Text.EMPTY,
                 Text.of("raft-tests.chunk-not-sent", description),
                 status -> n3.chunks().isEmpty() ? ruleOfFirstChunk(status) : "1D.9");
+        expectRecordsAtOffset(chunk.orElseThrow().request());
         return chunk.orElseThrow();
     }
 
     /** The rule that a leader has broken if it sends no chunk at all: it has not even compacted its log, or it has. */
     static String ruleOfFirstChunk(StatusReply status) {
         return status.getFirstIndex() > 1 ? "1D.8" : "1D.1";
+    }
+
+    /** n3 answers the chunks before the last one, and then restarts. So n1 must go back from the end of its snapshot. */
+    void restartFollowerBeforeLastChunk() {
+        Duration end = n1.now().plus(TIMEOUT);
+        Incoming<InstallSnapshotRequest> chunk = awaitAnyChunk();
+        while (!chunk.request().getDone() && n1.now().compareTo(end) < 0) {
+            n3.answerChunk(chunk);
+            chunk = awaitAnyChunk();
+        }
+        n3.restart();
+        n3.answerChunk(chunk);
     }
 
     /** Takes all delayed chunks, and returns those with this offset. */
@@ -196,6 +214,12 @@ record SnapshotTransfer(RaftNodeUnderTest n1, ScriptedFollower n2, ScriptedFollo
                 Text.of("raft-tests.wrong-snapshot-records", index, records.size()));
     }
 
+    private void expectRecordsAtOffset(InstallSnapshotRequest chunk) {
+        boolean isFirstChunk = chunk.equals(n3.chunks().getFirst());
+        n2.stateAfter(chunk.getLastIncludedIndex())
+                .ifPresent(records -> ChunkContent.check(chunk, records, isFirstChunk));
+    }
+
     void expectEachRecordSentAboutOnce() {
         long size = n3.records().stream()
                 .mapToLong(SnapshotRecord::getSerializedSize)
@@ -212,10 +236,17 @@ record SnapshotTransfer(RaftNodeUnderTest n1, ScriptedFollower n2, ScriptedFollo
 
     /**
      * n3 stands still for a while, and then answers all heartbeats that have piled up. These replies say nothing about
-     * the chunk that the first of them has caused.
+     * the chunk that the first of them has caused. This happens before the transfer begins, and again while it lasts.
      */
     void checkRepliesToHeartbeatsRepeatNoChunk() {
+        n3.delayChunks(true);
+        checkBurstOfReplies();
+        n3.releaseReplies();
         awaitChunk(/* offset= */ 0);
+        checkBurstOfReplies();
+    }
+
+    private void checkBurstOfReplies() {
         n3.holdReplies(any -> true);
         run(Duration.ofSeconds(1));
         takeChunks(0);
