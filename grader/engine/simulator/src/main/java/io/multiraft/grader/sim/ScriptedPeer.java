@@ -9,6 +9,7 @@ import io.multiraft.node.Address;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -77,11 +78,13 @@ public final class ScriptedPeer {
      * all requests of this RPC are discarded.
      */
     public <Q> Optional<Incoming<Q>> take(MethodDescriptor<Q, ?> rpc, Predicate<Q> matches) {
-        for (Message message : pendingRequests()) {
+        Iterator<Message> pending = requests.iterator(); // a copy for each request would make a flood take minutes
+        while (pending.hasNext()) {
+            Message message = pending.next();
             if (!message.method().equals(rpc.getFullMethodName())) {
                 continue;
             }
-            requests.remove(message);
+            pending.remove();
             Q request = parse(rpc.getRequestMarshaller(), message);
             if (matches.test(request)) {
                 return Optional.of(new Incoming<>(message, request));
