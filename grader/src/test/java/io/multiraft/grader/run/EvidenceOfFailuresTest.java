@@ -130,13 +130,13 @@ class EvidenceOfFailuresTest {
     }
 
     @Test
-    @Tag("release")
-    void aFloodIsEvidenceWithTheProposalBeforeIt() {
+    void aFloodEndsSoonAndHasTheProposalBeforeItAsEvidence() {
         PlantedBug bug = plant("anEntryAboveThePayloadLimitIsSent", "RaftLog", " && !batch.isEmpty\\(\\)", "");
 
-        assertThat(String.join(" ", evidence(bug)))
-                .containsPattern(
-                        "proposes a command of \\d+ bytes.* the same request 500 times .*AppendEntries with no entries");
+        assertThat(String.join(" ", evidence(bug))).containsPattern("proposes a command of \\d+ bytes");
+        assertThat(bug.failure.message()).containsPattern("the same request 501 times .*AppendEntries with no entries");
+        assertThat(bug.failure.brokenRules()).containsExactly("1B.16", "1A.14");
+        assertThat(bug.failure.atEvent()).isLessThan(2_000);
     }
 
     @Test

@@ -72,6 +72,7 @@ public final class RaftTrial extends Trial {
         Simulation simulation = newSimulation(NetworkModel.IN_ORDER);
         ScriptStory story = new ScriptStory(simulation);
         simulation.addObserver(story); // before the oracles, so that it also tells the event that they reject
+        simulation.addObserver(new FloodCheck(story));
         metrics.setTranscript(story.sentences());
         return new RaftNodeUnderTest(simulation, story, raft, groupSize, isPersistenceRequired());
     }

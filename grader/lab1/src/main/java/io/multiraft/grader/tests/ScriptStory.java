@@ -34,14 +34,6 @@ import java.util.stream.IntStream;
 final class ScriptStory implements Observer {
     private static final int MAX_EVENTS = 7;
 
-    /** A server floods a peer if it sends it the same request this often within {@link #FLOOD_MICROS}. */
-    private static final int FLOOD_REQUESTS = 500;
-
-    private static final long FLOOD_MICROS = 100_000;
-
-    /** Equal requests in a row. */
-    private record Series(Message first, int count) {}
-
     /** The detail of a report that the server has become a follower. */
     private static final String FOLLOWS = "follows";
 
@@ -56,12 +48,9 @@ final class ScriptStory implements Observer {
     /** For each server, who has last sent it a chunk of a snapshot. A restart keeps it, as it keeps the chunks. */
     private final Map<Address, Address> snapshotSenders = new HashMap<>();
 
-    private final Map<Address, Series> seriesByReceiver = new HashMap<>();
-
     /** The sentence about the last proposal. */
     private Optional<Text> proposal = Optional.empty();
 
-    private boolean hasFlood;
     private boolean isShortened;
 
     ScriptStory(Simulation simulation) {
@@ -149,30 +138,10 @@ final class ScriptStory implements Observer {
         add(Text.of("raft.story.refuses-command", server));
     }
 
-    /** A flood ends the run at a limit that names no event, so the story itself says what the evidence is. */
-    private void noteFlood(Message request) {
-        Series series = seriesByReceiver.compute(
-                request.to(),
-                (_, known) -> known != null && continues(known.first, request)
-                        ? new Series(known.first, known.count + 1)
-                        : new Series(request, 1));
-        if (series.count == FLOOD_REQUESTS && !hasFlood) {
-            hasFlood = true;
-            proposal.ifPresent(this::markAsEvidence);
-            long millis = Math.ceilDiv(request.sentMicros() - series.first.sentMicros() + 1, 1_000);
-            add(Story.asEvidence(Text.of(
-                    "raft.story.floods",
-                    request.from(),
-                    request.to(),
-                    FLOOD_REQUESTS,
-                    millis,
-                    describeRequest(request))));
-        }
-    }
-
-    private static boolean continues(Message first, Message request) {
-        return request.sentMicros() - first.sentMicros() < FLOOD_MICROS
-                && request.payload().equals(first.payload());
+    /** Keeps the last proposal in the story, as evidence of a failure; false if there was none. */
+    boolean markProposalAsEvidence() {
+        proposal.ifPresent(this::markAsEvidence);
+        return proposal.isPresent();
     }
 
     private void markAsEvidence(Text sentence) {
@@ -184,7 +153,8 @@ final class ScriptStory implements Observer {
         }
     }
 
-    private static Text describeRequest(Message message) {
+    /** The method of a request, and for an AppendEntries also its entries. */
+    static Text describeRequest(Message message) {
         if (!message.methodName().equals("AppendEntries")) {
             return Text.verbatim(message.methodName());
         }
@@ -225,9 +195,6 @@ final class ScriptStory implements Observer {
     @Override
     public void onSend(Message message) {
         peers.add(message.to().text());
-        if (!message.isReply()) {
-            noteFlood(message);
-        }
         if (message.isReply()) {
             describeReply(message).ifPresent(this::add);
         } else if (message.methodName().equals("RequestVote")) {
