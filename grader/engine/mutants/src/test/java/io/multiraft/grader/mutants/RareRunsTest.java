@@ -40,6 +40,9 @@ class RareRunsTest {
             commit-index-starts-at-zero, commandsTakeEffectOnceInTheOwningGroupUnderRandomFaults, 216025820922691
             # A leader may step down although old requests are still answered.
             v-leader-steps-down-early, aServerFollowsFigure2InEveryElection, 203271994622506
+            # Retries and handovers read a run's large value thousands of times.
+            txn-shared-read-locks, transactionsOverBucketsSurviveRandomFaults, 52104956691008
+            txn-shared-read-locks, abandonedTransactionsEndWhileBucketsMoveUnderRandomFaults, 243169018287200
             """)
     void theVariantPasses(String variant, String test, long seed) throws BadPatchException {
         assertThat(run(variant, test, seed)).isInstanceOf(RunOutcome.Passed.class);

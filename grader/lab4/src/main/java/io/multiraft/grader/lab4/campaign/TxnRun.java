@@ -61,7 +61,13 @@ public final class TxnRun extends ReplicatedRun {
     private static final int SHORT_DEADLINE_CLIENT = 2;
 
     private static final int CRASH_PERMILLE = 15;
-    private static final int LARGE_BYTES = 500 << 10;
+
+    /**
+     * Each retry and each handover can read this value again, thousands of times in a run. With the largest values, correct
+     * code would exceed the limit on reading, so only the scripted tests use them.
+     */
+    private static final int LARGE_BYTES = 4 << 10;
+
     private static final int RUNS_PER_LARGE_VALUE = 8;
 
     private final Implementations code;
@@ -243,7 +249,7 @@ public final class TxnRun extends ReplicatedRun {
             return Keys.ofText(KEYS.get(random.nextInt(KEYS.size())));
         }
 
-        /** One value of some runs is so large that its lock needs a chunk of its own. */
+        /** One value of some runs is so large that its lock needs a chunk of its own, if chunks are small. */
         private ByteString valueToPut() {
             puts++;
             boolean isLarge = puts == 1 && simulation.seed() % RUNS_PER_LARGE_VALUE == 0;
