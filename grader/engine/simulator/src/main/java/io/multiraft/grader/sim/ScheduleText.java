@@ -109,7 +109,9 @@ public final class ScheduleText {
             case "subject" -> Text.of("sim.that-node");
             case "!leader", "!subject" -> Text.of("sim.other-nodes");
             default ->
-                selector.startsWith("!") ? Text.of("sim.all-except", name(selector.substring(1))) : Text.verbatim(selector);
+                selector.startsWith("!")
+                        ? Text.of("sim.all-except", name(selector.substring(1)))
+                        : Text.verbatim(selector);
         };
     }
 
