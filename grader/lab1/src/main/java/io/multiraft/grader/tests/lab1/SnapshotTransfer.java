@@ -136,8 +136,8 @@ record SnapshotTransfer(RaftNodeUnderTest n1, ScriptedFollower n2, ScriptedFollo
 
     /** n3 answers the chunks before the last one, and then restarts. So n1 must go back from the end of its snapshot. */
     void restartFollowerBeforeLastChunk() {
-        Duration end = n1.now().plus(TIMEOUT);
         Incoming<InstallSnapshotRequest> chunk = awaitAnyChunk();
+        Duration end = n1.now().plus(TIMEOUT);
         while (!chunk.request().getDone() && n1.now().compareTo(end) < 0) {
             n3.answerChunk(chunk);
             chunk = awaitAnyChunk();
