@@ -14,30 +14,22 @@ public record Paragraphs(PrintWriter out, int width) {
     /** Prints a paragraph; nothing if {@code text} is null. */
     public void print(String label, String text) {
         if (text != null) {
-            String indent = Columns.padded("  " + label, LABEL_WIDTH);
-            for (String line : Columns.wrapped(text, width - LABEL_WIDTH)) {
-                out.println(indent + line);
-                indent = " ".repeat(LABEL_WIDTH);
-            }
+            printLines(label, Columns.wrapped(text, width - LABEL_WIDTH));
         }
     }
 
     /** Prints a list. The further lines of an item are indented, so that none can be taken for the next item. */
     void printList(String label, List<String> items) {
-        String indent = Columns.padded("  " + label, LABEL_WIDTH);
-        for (String item : items) {
-            for (String line : Columns.wrapped(item, width - LABEL_WIDTH - ITEM_INDENT)) {
-                out.println(indent + line);
-                indent = " ".repeat(LABEL_WIDTH + ITEM_INDENT);
-            }
-            indent = " ".repeat(LABEL_WIDTH);
-        }
+        List<String> lines = items.stream()
+                .flatMap(item -> Columns.wrapped(item, width - LABEL_WIDTH, ITEM_INDENT).stream())
+                .toList();
+        printLines(label, lines);
     }
 
     /** Prints a command on one line, however long it is, so that it can be pasted; nothing if it is null. */
     void printCommand(String label, String command) {
         if (command != null) {
-            out.println(Columns.padded("  " + label, LABEL_WIDTH) + command);
+            printLines(label, List.of(command));
         }
     }
 
@@ -58,6 +50,12 @@ public record Paragraphs(PrintWriter out, int width) {
     public void printAll(String label, List<String> texts) {
         for (int i = 0; i < texts.size(); i++) {
             print(i == 0 ? label : "", texts.get(i));
+        }
+    }
+
+    private void printLines(String label, List<String> lines) {
+        for (int i = 0; i < lines.size(); i++) {
+            out.println(Columns.padded(i == 0 ? "  " + label : "", LABEL_WIDTH) + lines.get(i));
         }
     }
 }

@@ -13,7 +13,7 @@ class ParagraphsTest {
     void theRestOfAnItemDoesNotLookLikeAnotherItem() {
         StringWriter out = new StringWriter();
 
-        new Paragraphs(new PrintWriter(out), 34)
+        new Paragraphs(new PrintWriter(out), 31)
                 .printList("events", List.of("1. n2 votes in term 1. n1 leads.", "2. n1 crashes."));
 
         assertThat(out.toString().lines())

@@ -77,6 +77,11 @@ public final class Columns {
      * such as the name of a file, stays whole.
      */
     public static List<String> wrapped(String text, int width) {
+        return wrapped(text, width, 0);
+    }
+
+    /** The same, but each line after the first begins with {@code indent} spaces, which count towards its width. */
+    public static List<String> wrapped(String text, int width, int indent) {
         List<String> lines = new ArrayList<>();
         String line = "";
         int start = 0;
@@ -85,7 +90,7 @@ public final class Columns {
                 String word = text.substring(start, end);
                 if (!line.isBlank() && width(line) + width(word.stripTrailing()) > width) {
                     lines.add(line.stripTrailing());
-                    line = "";
+                    line = " ".repeat(indent);
                 }
                 line += word;
                 start = end;
