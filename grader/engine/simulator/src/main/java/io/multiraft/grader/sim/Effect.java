@@ -49,11 +49,6 @@ public sealed interface Effect {
     /** Begins the effect. Returns the action that ends it; empty if there are no nodes that it could affect. */
     Optional<Runnable> begin(Simulation simulation, NodeSelector nodes);
 
-    /** Describes the effect for people, in the imperative. It lasts for {@code forMicros}. */
-    default String describe(long forMicros) {
-        return ScheduleText.of(this, forMicros).toString();
-    }
-
     /** Returns variants of this effect with one simplification each. Some of them may be equal to this effect. */
     default List<Effect> simplerVariants() {
         return List.of();

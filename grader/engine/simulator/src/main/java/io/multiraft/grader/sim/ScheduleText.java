@@ -6,10 +6,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Describes a schedule for people. */
 public final class ScheduleText {
+    private static final Pattern ROLE_IN_GROUP = Pattern.compile("(?<group>\\w+)-(?<role>leader|followers)");
+
     private ScheduleText() {}
 
     /** A virtual time as findings state it: in seconds with three decimals, without the unit. */
@@ -36,7 +40,7 @@ public final class ScheduleText {
     }
 
     /** Describes an effect that lasts for {@code forMicros}, in the imperative. */
-    static Text of(Effect effect, long forMicros) {
+    private static Text of(Effect effect, long forMicros) {
         Text time = formatTime(forMicros);
         return switch (effect) {
             case Effect.Cut cut ->
@@ -101,11 +105,17 @@ public final class ScheduleText {
     }
 
     private static Text name(String selector) {
+        Matcher role = ROLE_IN_GROUP.matcher(selector);
+        if (role.matches()) {
+            return Text.of("sim.role-in-group", name(role.group("role")), name(role.group("group")));
+        }
         return switch (selector) {
             case "all" -> Text.of("sim.all-nodes");
             case "leader" -> Text.of("sim.the-leader");
             case "followers" -> Text.of("sim.the-followers");
             case "clients" -> Text.of("sim.the-clients");
+            case "groups" -> Text.of("sim.all-groups");
+            case "config" -> Text.of("sim.the-config-servers");
             case "subject" -> Text.of("sim.that-node");
             case "!leader", "!subject" -> Text.of("sim.other-nodes");
             default ->

@@ -8,6 +8,8 @@ import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ScheduleTextTest {
     private static final long SECOND = 1_000_000;
@@ -67,6 +69,22 @@ class ScheduleTextTest {
                         "at 10.00 s wait up to 4.00 s for the next leader-appended event; then crash that node and "
                                 + "restart after 1.00 s",
                         "at 11.00 s wait up to 4.00 s for 3 voted events; 0.03 s later, pause that node for 1.00 s");
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            g1, g1
+            g1-2, g1-2
+            g1-leader, the leader of g1
+            !g2-followers, all nodes except the followers of g2
+            groups, the servers of all groups
+            config, the config servers
+            config-leader, the leader of the config servers
+            """)
+    void theRolesOfAShardedStoreAreDescribed(String selector, String words) {
+        Fault pause = new Fault(SECOND, SECOND, new Effect.Pause(List.of(selector)));
+
+        assertThat(text(NetworkModel.RELIABLE, pause)).endsWith("at 1.00 s pause " + words + " for 1.00 s");
     }
 
     @Test
