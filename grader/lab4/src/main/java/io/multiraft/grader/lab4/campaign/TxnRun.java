@@ -63,7 +63,7 @@ public final class TxnRun extends ReplicatedRun {
     private static final int CRASH_PERMILLE = 15;
 
     /**
-     * Each retry and each handover can read this value again, thousands of times in a run. With the largest values, correct
+     * Each retry and each handover can read this value again, hundreds of times in a run. With the largest values, correct
      * code would exceed the limit on reading, so only the scripted tests use them.
      */
     private static final int LARGE_BYTES = 4 << 10;
