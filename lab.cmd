@@ -44,7 +44,7 @@ if not exist grader\target\lab\grader.jar goto build
 %lab_java% -cp grader\target\lab\grader.jar io.multiraft.grader.launcher.WindowsLauncher
 if not "%ERRORLEVEL%"=="82" goto ended
 :build
-%lab_java% grader\platform\src\main\java\io\multiraft\grader\launcher\GraderBuild.java
+%lab_java% grader\engine\platform\src\main\java\io\multiraft\grader\launcher\GraderBuild.java
 if not "%ERRORLEVEL%"=="0" goto failed
 %lab_java% -cp grader\target\lab\grader.jar io.multiraft.grader.launcher.WindowsLauncher built
 

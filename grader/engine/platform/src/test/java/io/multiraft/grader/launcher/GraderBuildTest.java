@@ -10,10 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script {@code lab} and the class that {@code lab.cmd} uses must agree on when the grader is built. */
 class GraderBuildTest {
@@ -55,6 +57,18 @@ class GraderBuildTest {
         Files.delete(home.resolve(removed));
 
         assertThatBuildIsNeeded(builds);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lab", "lab.cmd"})
+    void theSourcesThatALauncherNamesExist(String launcher) {
+        String script = FileAccess.read(SampleFiles.HOME.resolve(launcher)).replace('\\', '/');
+        Stream<Path> sources = Pattern.compile("grader/[\\w/]*src/[\\w/.]+")
+                .matcher(script)
+                .results()
+                .map(path -> SampleFiles.HOME.resolve(path.group()));
+
+        assertThat(sources).isNotEmpty().allSatisfy(source -> assertThat(source).exists());
     }
 
     private void createBuiltRepositoryWith(String file) throws IOException {
