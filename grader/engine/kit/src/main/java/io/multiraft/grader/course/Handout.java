@@ -68,6 +68,7 @@ final class Handout {
 
     private static final Map<String, Handout> PAGES = new ConcurrentHashMap<>();
 
+    private final String path;
     private final Language language;
     private final Map<String, Statement> statements = new LinkedHashMap<>();
     private final ListMultimap<String, String> details = ArrayListMultimap.create();
@@ -77,10 +78,12 @@ final class Handout {
     /** The page with this path in the repository, or its translation. */
     static Handout of(String page, Language language) {
         return PAGES.computeIfAbsent(
-                Text.page(page).in(language), path -> new Handout(FileAccess.resource(Handout.class, path), language));
+                Text.page(page).in(language),
+                path -> new Handout(path, FileAccess.resource(Handout.class, path), language));
     }
 
-    Handout(String markdown, Language language) {
+    Handout(String path, String markdown, Language language) {
+        this.path = path;
         this.language = language;
         List<String> blocks = Splitter.on(NEXT_BLOCK).trimResults().splitToList(markdown.replace("\r", ""));
         String heading = "";
@@ -106,7 +109,7 @@ final class Handout {
             if (part.isPresent()) {
                 IDS.split(ids).forEach(rule -> add(rule, part.get(), words, nextBlock));
             } else if (statements.put(ids, new Statement(label.group(2), heading, fold, words)) != null) {
-                throw new IllegalStateException("a handout has two rules with the id " + ids);
+                throw new IllegalArgumentException(Text.format("course.rule-twice", path, ids));
             }
         }
     }
@@ -152,6 +155,21 @@ final class Handout {
 
     Optional<Statement> statement(String rule) {
         return Optional.ofNullable(statements.get(rule));
+    }
+
+    /** The kind that the label of {@code rule} names. */
+    RuleKind kind(String rule) {
+        String label = statement(rule).orElseThrow().kind();
+        List<Text> words = Stream.of(RuleKind.values()).map(RuleKind::word).toList();
+        return Stream.of(RuleKind.values())
+                .filter(kind -> kind.word().in(language).equals(label))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(Text.format(
+                        "course.no-such-rule-kind",
+                        path,
+                        rule,
+                        label,
+                        Text.list(words).in(language))));
     }
 
     List<String> details(String rule) {

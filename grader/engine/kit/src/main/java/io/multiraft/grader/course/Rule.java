@@ -92,11 +92,7 @@ public record Rule(String id) {
 
     /** The worst that can follow if code breaks it. */
     public RuleKind kind() {
-        String word = statement(Language.ENGLISH).kind();
-        return Stream.of(RuleKind.values())
-                .filter(kind -> kind.word().toString().equals(word))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("the label of rule " + id + " names no kind: " + word));
+        return handout(Language.ENGLISH).kind(id);
     }
 
     /** The sentences of the rule, followed by its details from the fine print. */
