@@ -31,7 +31,7 @@ if defined lab_jdk goto found
 exit /b 3
 
 :found
-set lab_java="%lab_jdk%\bin\java.exe" -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData
+set lab_java="%lab_jdk%\bin\java.exe" -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable
 pushd "%lab_home%"
 if exist grader\pom.xml goto fromSources
 if not exist grader\grader.jar goto missing

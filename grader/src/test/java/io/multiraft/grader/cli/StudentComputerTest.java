@@ -124,6 +124,16 @@ class StudentComputerTest {
     }
 
     @Test
+    void aWarningOfJavaIsNotPartOfTheOutput() throws IOException {
+        String version = "LAB_JAVA_OPTS='-Xmn300m -Xmx200m' ./lab --version";
+
+        assertThat(asStudent(version + " 2>/dev/null").output())
+                .startsWith("Multi-Raft labs ")
+                .hasLineCount(1);
+        assertThat(asStudent(version + " >/dev/null").output()).contains("[warning]");
+    }
+
+    @Test
     void ifJavaCannotStartTheExitCodeIs3() throws IOException {
         Result wrongOption = asStudent("LAB_JAVA_OPTS=-XX:+NoSuchOption ./lab todo");
         assertThat(wrongOption.exitCode()).isEqualTo(3);

@@ -118,6 +118,8 @@ public final class JavaOptions {
         List<String> necessary = portable();
         necessary.add("-Dio.netty.jfr.enabled=false"); // Netty would otherwise load Java's flight recorder
         necessary.add("-XX:-UsePerfData"); // a killed process would leave its file behind
+        // Java's own warnings would otherwise be part of a value or an export. A useless archive only costs time.
+        necessary.addAll(List.of("-Xlog:disable", "-Xlog:all=warning,cds*=off:stderr"));
         necessary.addAll(chosen());
 
         List<String> all = new ArrayList<>(inherited());

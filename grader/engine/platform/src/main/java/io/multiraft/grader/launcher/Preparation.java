@@ -82,7 +82,7 @@ public final class Preparation {
     }
 
     private List<String> archiveOptions() {
-        return Files.exists(archive) ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off") : List.of();
+        return Files.exists(archive) ? List.of("-XX:SharedArchiveFile=" + archive) : List.of();
     }
 
     /** Returns how many commands have used the jar, including this one. The file has one byte for each. */
