@@ -40,6 +40,8 @@ class RareRunsTest {
             commit-index-starts-at-zero, commandsTakeEffectOnceInTheOwningGroupUnderRandomFaults, 216025820922691
             # A leader may step down although old requests are still answered.
             v-leader-steps-down-early, aServerFollowsFigure2InEveryElection, 203271994622506
+            # A callback can send a request at the very end of a wait.
+            service-acts-on-ticks, eachRequestHasTheRightOutcomeInEveryOrderOfCommandsAndLeaders, 178096844712970
             # Retries and handovers read a run's large value hundreds of times.
             txn-shared-read-locks, transactionsOverBucketsSurviveRandomFaults, 52104956691008
             txn-shared-read-locks, abandonedTransactionsEndWhileBucketsMoveUnderRandomFaults, 243169018287200

@@ -166,7 +166,16 @@ final class ServiceJudge {
 
     /** Waits until the service has done what is due. A request that a callback sends meanwhile gets the full time. */
     void awaitSettled(BooleanSupplier hasActed) {
-        long start = simulation.nowMicros();
+        awaitSettled(simulation.nowMicros(), hasActed);
+    }
+
+    /** A callback can send a request at any moment, even at the end of a wait. That request gets the full time, too. */
+    void awaitLatestRequest() {
+        awaitSettled(lastArrivalMicros, () -> true);
+    }
+
+    private void awaitSettled(long sinceMicros, BooleanSupplier hasActed) {
+        long start = sinceMicros;
         while (!simulation.runUntil(start + REPLY_DELAY.value(), () -> hasActed.getAsBoolean() && isSettled())
                 && lastArrivalMicros > start) {
             start = lastArrivalMicros;

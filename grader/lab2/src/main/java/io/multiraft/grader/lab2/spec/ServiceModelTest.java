@@ -236,6 +236,7 @@ public final class ServiceModelTest extends SimulatedTest<ServiceStep> {
     }
 
     private void judgeAll() {
+        judge.awaitLatestRequest();
         List<Text> outcomes = judge.judgeOutcomes();
         outcomes.stream().limit(MAX_LISTED_OUTCOMES).forEach(this::recordResult);
         if (outcomes.size() > MAX_LISTED_OUTCOMES) {
