@@ -157,19 +157,20 @@ final class Handout {
         return Optional.ofNullable(statements.get(rule));
     }
 
-    /** The kind that the label of {@code rule} names. */
-    RuleKind kind(String rule) {
-        String label = statement(rule).orElseThrow().kind();
-        List<Text> words = Stream.of(RuleKind.values()).map(RuleKind::word).toList();
-        return Stream.of(RuleKind.values())
-                .filter(kind -> kind.word().in(language).equals(label))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(Text.format(
-                        "course.no-such-rule-kind",
-                        path,
-                        rule,
-                        label,
-                        Text.list(words).in(language))));
+    /** The kind that the label of {@code rule} names; empty if the page lacks the rule. */
+    Optional<RuleKind> kind(String rule) {
+        return statement(rule).map(statement -> kindNamed(statement.kind(), rule));
+    }
+
+    private RuleKind kindNamed(String label, String rule) {
+        for (RuleKind kind : RuleKind.values()) {
+            if (kind.word().in(language).equals(label)) {
+                return kind;
+            }
+        }
+        Text known = Text.list(Stream.of(RuleKind.values()).map(RuleKind::word).toList());
+        throw new IllegalArgumentException(
+                Text.format("course.no-such-rule-kind", path, rule, label, known.in(language)));
     }
 
     List<String> details(String rule) {

@@ -87,12 +87,16 @@ public record Rule(String id) {
         return handout(language)
                 .statement(id)
                 .or(() -> handout(Language.ENGLISH).statement(id))
-                .orElseThrow(() -> new IllegalStateException("no handout has the rule " + id));
+                .orElseThrow(this::unknown);
+    }
+
+    private IllegalStateException unknown() {
+        return new IllegalStateException("no handout has the rule " + id);
     }
 
     /** The worst that can follow if code breaks it. */
     public RuleKind kind() {
-        return handout(Language.ENGLISH).kind(id);
+        return handout(Language.ENGLISH).kind(id).orElseThrow(this::unknown);
     }
 
     /** The sentences of the rule, followed by its details from the fine print. */

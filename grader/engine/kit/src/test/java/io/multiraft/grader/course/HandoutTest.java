@@ -24,7 +24,8 @@ class HandoutTest {
     void anUnknownKindIsRefusedWithTheKnownOnes() {
         Handout handout = handout("- One. <sub>3B.one, cost</sub>\n- Two. <sub>3B.two, style</sub>");
 
-        assertThat(handout.kind("3B.one")).isEqualTo(RuleKind.COST);
+        assertThat(handout.kind("3B.one")).contains(RuleKind.COST);
+        assertThat(handout.kind("3B.three")).isEmpty();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> handout.kind("3B.two"))
                 .withMessageContainingAll("docs/lab3.md", "3B.two", "style", "safety, progress, interface, cost");
