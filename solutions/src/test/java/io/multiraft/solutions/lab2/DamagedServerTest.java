@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.HostLimits;
@@ -69,7 +70,7 @@ class DamagedServerTest {
         Random random = new Random(5);
         int refused = 0;
         try (RealKvCluster cluster = new RealKvCluster(
-                number -> engine.open(folder.resolve("server-" + number), identity(number)),
+                number -> withoutTimedFlushes(engine.open(folder.resolve("server-" + number), identity(number))),
                 HostLimits.DEFAULT,
                 CLIENTS)) {
             write(cluster, 60);
@@ -94,6 +95,17 @@ class DamagedServerTest {
         assertThat(refused)
                 .as("number of refused starts; both cases must occur")
                 .isBetween(1, TRIALS - 1);
+    }
+
+    /**
+     * A host lets its storage flush every few seconds. After a flush, LevelDB's log has the only copy of the data, and
+     * almost any damage is refused. So the speed of the computer would decide whether a damaged server ever starts.
+     */
+    private static DurableStorage withoutTimedFlushes(DurableStorage storage) {
+        return Reflection.newProxy(
+                DurableStorage.class,
+                (_, method, arguments) ->
+                        method.getName().equals("reclaimSpace") ? null : method.invoke(storage, arguments));
     }
 
     private static NodeIdentity identity(int number) {
