@@ -118,7 +118,8 @@ public final class JavaOptions {
         List<String> necessary = portable();
         necessary.add("-Dio.netty.jfr.enabled=false"); // Netty would otherwise load Java's flight recorder
         necessary.add("-XX:-UsePerfData"); // a killed process would leave its file behind
-        // Java's own warnings would otherwise be part of a value or an export. A useless archive only costs time.
+        // On standard output, Java's own warnings would be part of a value or an export. Those about the archive of
+        // classes (CDS) are off: if Java cannot use the archive, it only starts more slowly.
         necessary.addAll(List.of("-Xlog:disable", "-Xlog:all=warning,cds*=off:stderr"));
         necessary.addAll(chosen());
 
