@@ -31,11 +31,12 @@ class AdviceForMutantsTest {
                 "pv-29-old-replies-count-for-quorum",
                 "rs-62-closed-snapshot-used",
                 "cl-41-deadline-timer-left-running",
+                "kl-54-one-read-per-index",
                 "kl-93-commits-postpone-timeouts",
                 "book-decimal-keys",
                 "tx-52-keys-joined-with-separator");
 
-        assertThat(command.out()).contains("lists of events: checked 8, incomplete 0");
+        assertThat(command.out()).contains("lists of events: checked 9, incomplete 0");
     }
 
     @Test

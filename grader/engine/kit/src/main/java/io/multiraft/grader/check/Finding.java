@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check;
 
+import com.google.common.collect.Streams;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
@@ -97,7 +98,21 @@ public record Finding(Property property, Text facts) {
                 .flatMap(part -> part.valueOf("command").stream())
                 .distinct()
                 .map(command -> sentence -> sentence.contains(command));
-        return Stream.concat(values, commands).toList();
+        Stream<Predicate<Text>> numberedCommands = numberedCommandsIn(facts)
+                .distinct()
+                .map(command -> sentence -> numberedCommandsIn(sentence).anyMatch(command::equals));
+        return Streams.concat(values, commands, numberedCommands).toList();
+    }
+
+    /** A client's id and a sequence number tell a command from equal ones, such as a later read of the same key. */
+    private record NumberedCommand(Object clientId, Object sequence) {}
+
+    private static Stream<NumberedCommand> numberedCommandsIn(Text text) {
+        return text.parts()
+                .flatMap(part -> part
+                        .valueOf("clientId")
+                        .flatMap(id -> part.valueOf("sequence").map(sequence -> new NumberedCommand(id, sequence)))
+                        .stream());
     }
 
     /**

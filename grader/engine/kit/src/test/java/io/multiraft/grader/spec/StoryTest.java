@@ -46,6 +46,19 @@ class StoryTest {
     }
 
     @Test
+    void aNumberedCommandIsEvidenceEvenIfEqualOnesFollow() {
+        List<Text> listed = List.of(readOf(7, 1), readOf(7, 2), readOf(8, 1), readOf(8, 2));
+
+        assertThat(Story.withEvidence(listed, Text.sentences(readOf(7, 1))))
+                .map(Story::isEvidence)
+                .containsExactly(true, false, false, true);
+    }
+
+    private static Text readOf(long clientId, long sequence) {
+        return Text.of("result.command-of-session", "GET", clientId, sequence);
+    }
+
+    @Test
     void aShortListHasAllEvidenceAndTheLastEventBeforeAnyOther() {
         List<Text> events = sentences("a", "b", "c", "d", "e");
         List<Text> story = List.of(
