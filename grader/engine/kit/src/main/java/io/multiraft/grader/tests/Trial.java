@@ -136,9 +136,9 @@ public abstract class Trial {
             for (int position : Cases.positionsOfRun(inputs.size(), runs, seed())) {
                 reportProgress();
                 if (inputs.get(position).fails(onRun)) {
-                    RandomSteps<?> first = firstFailingInput(inputs, position, onRun);
-                    executedInputs += inputs.indexOf(first);
-                    return Optional.of(first);
+                    int first = firstFailingPosition(inputs, position, onRun);
+                    executedInputs += first;
+                    return Optional.of(inputs.get(first));
                 }
             }
             executedInputs += inputs.size();
@@ -146,15 +146,14 @@ public abstract class Trial {
         });
     }
 
-    private RandomSteps<?> firstFailingInput(
-            List<RandomSteps<?>> inputs, int failedPosition, Consumer<Simulation> onRun) {
-        for (RandomSteps<?> earlier : inputs.subList(0, failedPosition)) {
+    private int firstFailingPosition(List<RandomSteps<?>> inputs, int failedPosition, Consumer<Simulation> onRun) {
+        for (int earlier = 0; earlier < failedPosition; earlier++) {
             reportProgress();
-            if (earlier.fails(onRun)) {
+            if (inputs.get(earlier).fails(onRun)) {
                 return earlier;
             }
         }
-        return inputs.get(failedPosition);
+        return failedPosition;
     }
 
     /**
