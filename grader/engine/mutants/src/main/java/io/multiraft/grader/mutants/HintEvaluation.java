@@ -2,6 +2,7 @@
 package io.multiraft.grader.mutants;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
@@ -265,6 +266,7 @@ public final class HintEvaluation {
         html.ifPresent(content -> pages.ifPresent(
                 folder -> FileAccess.write(folder.resolve(entry.lab()).resolve(entry.id() + ".html"), content)));
         Optional<WrittenPage> page = html.map(WrittenPage::parse);
+        List<Place> places = page.isPresent() ? placesIn(failure, home) : List.of();
         return new Result(
                 entry.id(),
                 entry.lab(),
@@ -286,10 +288,10 @@ public final class HintEvaluation {
                                 failed.outcome().lastRun().isEmpty()
                                         ? WrittenPage.Marks.NO_RUN
                                         : WrittenPage.Marks.NOTHING),
-                page.map(written -> NamedLine.of(placesIn(failure, home), written.timeline(), changedFiles))
+                page.map(written -> NamedLine.of(places, written.timeline(), changedFiles))
                         .orElse(NamedLine.NONE),
                 page.map(written -> written.gaps(failure)).orElse(null),
-                EnglishPhrases.areUnwanted() ? english(texts(report, home, hint, page), finding) : List.of());
+                EnglishPhrases.areUnwanted() ? english(texts(report, home, hint, page), finding, places) : List.of());
     }
 
     private static List<Place> placesIn(GradeReport.Failure failure, Path home) {
@@ -308,8 +310,8 @@ public final class HintEvaluation {
         return texts;
     }
 
-    /** The English phrases in {@code texts}, except for exceptions and the messages of the code under test. */
-    private List<String> english(List<String> texts, Finding finding) {
+    /** The English phrases in {@code texts}, except for exceptions, and for the lines and messages of the code under test. */
+    private List<String> english(List<String> texts, Finding finding, List<Place> places) {
         Stream<String> messages = finding.facts()
                 .partsWith(ExceptionTrait.TYPE_AND_MESSAGE)
                 .flatMap(part -> part.arguments().stream())
@@ -317,12 +319,13 @@ public final class HintEvaluation {
         Stream<String> withTypes = finding.facts().arguments().stream()
                 .map(argument -> argument.value().toString())
                 .filter(value -> value.matches("(?s)[\\w.$]*(Exception|Error)\\b.*"));
-        List<String> exceptions = Stream.concat(messages, withTypes).toList();
+        Stream<String> lines = places.stream().flatMap(place -> place.statement().stream());
+        List<String> quoted = Streams.concat(messages, withTypes, lines).toList();
         List<String> phrases = texts.stream()
                 .distinct()
                 .flatMap(text -> EnglishPhrases.in(text).stream())
                 .distinct()
-                .filter(phrase -> exceptions.stream().noneMatch(exception -> exception.contains(phrase)))
+                .filter(phrase -> quoted.stream().noneMatch(quotation -> quotation.contains(phrase)))
                 .toList();
         return phrases.isEmpty() ? phrases : stringLiterals().without(phrases);
     }
