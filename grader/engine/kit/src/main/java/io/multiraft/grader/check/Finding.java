@@ -98,20 +98,20 @@ public record Finding(Property property, Text facts) {
                 .flatMap(part -> part.valueOf("command").stream())
                 .distinct()
                 .map(command -> sentence -> sentence.contains(command));
-        Stream<Predicate<Text>> numberedCommands = numberedCommandsIn(facts)
+        Stream<Predicate<Text>> numberedCommands = commandIdsIn(facts)
                 .distinct()
-                .map(command -> sentence -> numberedCommandsIn(sentence).anyMatch(command::equals));
+                .map(command -> sentence -> commandIdsIn(sentence).anyMatch(command::equals));
         return Streams.concat(values, commands, numberedCommands).toList();
     }
 
     /** A client's id and a sequence number tell a command from equal ones, such as a later read of the same key. */
-    private record NumberedCommand(Object clientId, Object sequence) {}
+    private record CommandId(Object clientId, Object sequence) {}
 
-    private static Stream<NumberedCommand> numberedCommandsIn(Text text) {
+    private static Stream<CommandId> commandIdsIn(Text text) {
         return text.parts()
                 .flatMap(part -> part
                         .valueOf("clientId")
-                        .flatMap(id -> part.valueOf("sequence").map(sequence -> new NumberedCommand(id, sequence)))
+                        .flatMap(id -> part.valueOf("sequence").map(sequence -> new CommandId(id, sequence)))
                         .stream());
     }
 
