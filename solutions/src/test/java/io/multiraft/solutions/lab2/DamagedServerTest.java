@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
-import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.HostLimits;
@@ -16,6 +15,7 @@ import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.host.storage.PureJavaLevelDb;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.storage.ForwardingStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ class DamagedServerTest {
         Random random = new Random(5);
         int refused = 0;
         try (RealKvCluster cluster = new RealKvCluster(
-                number -> withoutTimedFlushes(engine.open(folder.resolve("server-" + number), identity(number))),
+                number -> new WithoutTimedFlushes(engine.open(folder.resolve("server-" + number), identity(number))),
                 HostLimits.DEFAULT,
                 CLIENTS)) {
             write(cluster, 60);
@@ -98,14 +98,37 @@ class DamagedServerTest {
     }
 
     /**
-     * A host lets its storage flush every few seconds. After a flush, LevelDB's log has the only copy of the data, and
-     * almost any damage is refused. So the speed of the computer would decide whether a damaged server ever starts.
+     * After a deletion, as in a second election, a host lets its storage flush within seconds. LevelDB's log then has
+     * the only copy of the data, and almost any damage is refused. So the speed of the computer would decide whether a
+     * damaged server ever starts.
      */
-    private static DurableStorage withoutTimedFlushes(DurableStorage storage) {
-        return Reflection.newProxy(
-                DurableStorage.class,
-                (_, method, arguments) ->
-                        method.getName().equals("reclaimSpace") ? null : method.invoke(storage, arguments));
+    private static final class WithoutTimedFlushes extends ForwardingStorage implements DurableStorage {
+        private final DurableStorage storage;
+
+        WithoutTimedFlushes(DurableStorage storage) {
+            super(storage);
+            this.storage = storage;
+        }
+
+        @Override
+        public Uncommitted uncommitted() {
+            return storage.uncommitted();
+        }
+
+        @Override
+        public void commit() {
+            storage.commit();
+        }
+
+        @Override
+        public void reclaimSpace() {
+            // This call would begin the flush.
+        }
+
+        @Override
+        public void close() {
+            storage.close();
+        }
     }
 
     private static NodeIdentity identity(int number) {
