@@ -39,6 +39,13 @@ class AdviceForMutantsTest {
         assertThat(command.out()).contains("lists of events: checked 9, incomplete 0");
     }
 
+    /** The report quotes the line of this mutant, which has an English comment. */
+    @Test
+    void aChineseReportMayQuoteCodeWithItsComment() {
+        assertThat(outputOf("mutants --hints --lang zh sb-04-bucket-id-without-separator"))
+                .contains("killed 1/1", "with English 0");
+    }
+
     @Test
     void theSampleGetsRightHintsAndMarkedPages(@TempDir Path pages) {
         String sample = "re-01-vote-ignores-votedfor cs-02-round-robin-reassign";
