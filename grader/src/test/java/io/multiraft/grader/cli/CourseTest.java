@@ -162,7 +162,7 @@ class CourseTest {
             TryIt.in(handout).forEach(tryIt -> check(tryIt, catalogue, targetsByOptions));
         }
         for (Map.Entry<List<String>, Set<String>> grading : targetsByOptions.entrySet()) {
-            List<String> command = new ArrayList<>(List.of("grade", "--schedules=1", "--brief"));
+            List<String> command = new ArrayList<>(List.of("grade", "--schedules=1", "--brief", "--details"));
             command.addAll(grading.getKey());
             command.addAll(grading.getValue());
             command.add("mine");
