@@ -15,6 +15,8 @@ public enum FindingTrait implements Trait {
     SKIPPED,
     /** The test needs the student's own code of an earlier lab, which fails. */
     NEEDS_EARLIER_LAB,
+    /** The hint says that the grader could not rule out an earlier lab as the cause. */
+    CAUSE_MAY_BE_EARLIER,
     /** The lab of the test does not compile. */
     NOT_COMPILED,
     /** A handler does not return. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.report;
 
 import com.google.common.collect.Lists;
 import io.multiraft.grader.check.ActionKind;
+import io.multiraft.grader.check.FindingTrait;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.Place;
 import io.multiraft.grader.course.Hint;
@@ -119,10 +120,20 @@ public final class FailureAnswers {
         }
         List<String> others = Stream.concat(
                         origin.flatMap(each -> each.describeGap(failure.finding(), code, gaps)).stream(),
-                        earlierLayer().map(layer -> Text.of("report.fails-in-layer", layer)).stream())
+                        earlierLayer()
+                                .map(layer -> Text.of("report.fails-in-layer", layer))
+                                .or(this::possibleEarlierLabs)
+                                .stream())
                 .map(Text::shown)
                 .toList();
         paragraphs.printAll(label, others);
+    }
+
+    /** Without this sentence, a student would search only in the task that the report names. */
+    private Optional<Text> possibleEarlierLabs() {
+        return Optional.ofNullable(failure.texts().hint())
+                .flatMap(hint ->
+                        hint.text().partsWith(FindingTrait.CAUSE_MAY_BE_EARLIER).findFirst());
     }
 
     /** The faulty layer, unless the lab of the test adds it. */

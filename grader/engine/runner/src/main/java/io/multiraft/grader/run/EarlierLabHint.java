@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Without a published reference, the grader cannot tell in which lab the cause of a failure lies. Hints say so. */
+/** Without a published reference, the grader cannot tell in which lab the cause of a failure lies. Reports and hints say so. */
 public final class EarlierLabHint {
     private EarlierLabHint() {}
 
